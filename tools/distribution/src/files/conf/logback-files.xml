@@ -10,11 +10,13 @@
       <totalSizeCap>2GB</totalSizeCap>
     </rollingPolicy>
     <encoder>
+      <charset>UTF-8</charset>
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger{20} - %msg%n</pattern>
     </encoder>
   </appender>
   <appender name="stdout" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
+      <charset>UTF-8</charset>
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger{20} - %msg%n</pattern>
     </encoder>
   </appender>
@@ -25,6 +27,7 @@
       <maxHistory>90</maxHistory>
     </rollingPolicy>
     <encoder>
+      <charset>UTF-8</charset>
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %msg%n</pattern>
     </encoder>
   </appender>

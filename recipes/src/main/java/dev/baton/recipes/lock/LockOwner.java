@@ -2,6 +2,7 @@ package dev.baton.recipes.lock;
 
 import dev.baton.wire.host.LocalHost;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -136,7 +137,7 @@ public final class LockOwner {
         for (int i = 0; i < bounded.length(); i++) {
             char c = bounded.charAt(i);
             if (c <= ' ' || c == '%' || c == 127) {
-                out.append(String.format("%%%02X", (int) c));
+                out.append(String.format(Locale.ROOT, "%%%02X", (int) c));
             } else {
                 out.append(c);
             }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.testcontainers.containers.GenericContainer;
@@ -137,8 +138,12 @@ final class ProxyContainer extends GenericContainer<ProxyContainer> {
             }
             for (int member = 1; member <= disks.size(); member++) {
                 String disk = EnsembleProxy.diskOf(member);
-                String script = "cp -R %s %s/version-2 && chown -R %d:%3$d %2$s"
-                        .formatted(INITIAL_DATA, disk, MemberVolume.USER);
+                String script = String.format(
+                        Locale.ROOT,
+                        "cp -R %s %s/version-2 && chown -R %d:%3$d %2$s",
+                        INITIAL_DATA,
+                        disk,
+                        MemberVolume.USER);
                 ExecResult result = execInContainer("sh", "-c", script);
                 if (result.getExitCode() != 0) {
                     throw new IOException(result.getStderr());

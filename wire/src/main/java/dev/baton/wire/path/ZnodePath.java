@@ -1,5 +1,6 @@
 package dev.baton.wire.path;
 
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,7 @@ public final class ZnodePath {
                 }
                 segmentStart = i + 1;
             } else if (isForbidden(c)) {
-                return String.format("character U+%04X at index %d is not allowed in a path", (int) c, i);
+                return String.format(Locale.ROOT, "character U+%04X at index %d is not allowed in a path", (int) c, i);
             }
         }
         return null;

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -90,7 +91,9 @@ final class DocumentProperties {
         }
         // the loader reads ISO 8859-1, but text in znodes is UTF-8
         StringBuilder ascii = new StringBuilder();
-        text.chars().forEach(c -> ascii.append(c < 0x80 ? Character.toString(c) : String.format("\\u%04x", c)));
+        text.chars()
+                .forEach(
+                        c -> ascii.append(c < 0x80 ? Character.toString(c) : String.format(Locale.ROOT, "\\u%04x", c)));
         return new PropertiesPropertySourceLoader()
                 .load(source.path(), new ByteArrayResource(ascii.toString().getBytes(StandardCharsets.US_ASCII)));
     }

@@ -1,6 +1,7 @@
 package dev.baton.spring.internal;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 
 /** Converts arbitrary text to znode names. */
 public final class PathNames {
@@ -23,7 +24,7 @@ public final class PathNames {
             if (plain && !onlyDots) {
                 name.append(c);
             } else {
-                name.append(String.format("%%%02X", b & 0xff));
+                name.append(String.format(Locale.ROOT, "%%%02X", b & 0xff));
             }
         }
         return name.toString();

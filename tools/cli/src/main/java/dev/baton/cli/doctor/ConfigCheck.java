@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -244,8 +245,8 @@ final class ConfigCheck {
         try {
             FileStore disk = Files.getFileStore(dir);
             double free = (double) disk.getUsableSpace() / Math.max(1, disk.getTotalSpace());
-            String text =
-                    String.format("%s has %.0f %% free, %.1f GiB.", dir, free * 100, disk.getUsableSpace() / GIBIBYTE);
+            String text = String.format(
+                    Locale.ROOT, "%s has %.0f %% free, %.1f GiB.", dir, free * 100, disk.getUsableSpace() / GIBIBYTE);
             findings.add(
                     free < FREE_MIN
                             ? Finding.ofLowDisk(option, text, (double) disk.getUsableSpace())

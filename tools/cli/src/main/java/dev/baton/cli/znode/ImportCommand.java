@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -145,10 +146,14 @@ public final class ImportCommand extends ZnodeCommand {
         long kept = counts.read.get() - counts.created - counts.changed;
         baton.printer()
                 .print(
-                        (dryRun
+                        String.format(
+                                Locale.ROOT,
+                                dryRun
                                         ? "Would create %d znodes, change %d and keep %d."
-                                        : "Created %d znodes, changed %d and kept %d.")
-                                .formatted(counts.created, counts.changed, kept),
+                                        : "Created %d znodes, changed %d and kept %d.",
+                                counts.created,
+                                counts.changed,
+                                kept),
                         new TreeMap<>(Map.of("create", counts.created, "change", counts.changed, "keep", kept)));
         sequences.requireComplete(RERUN_ADVICE);
     }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** Formats and parses values as ZooKeeper's shell does. */
@@ -121,10 +122,10 @@ final class ZnodeText {
         StringBuilder out = new StringBuilder("         +-------------------------------------------------+\n"
                 + "         |  0  1  2  3  4  5  6  7  8  9  a  b  c  d  e  f |\n" + line);
         for (int start = 0; start < data.length; start += HEX_COLUMNS) {
-            out.append(String.format("%n|%08x|", start));
+            out.append(String.format(Locale.ROOT, "%n|%08x|", start));
             StringBuilder text = new StringBuilder();
             for (int i = start; i < start + HEX_COLUMNS; i++) {
-                out.append(i < data.length ? String.format(" %02x", data[i]) : "   ");
+                out.append(i < data.length ? String.format(Locale.ROOT, " %02x", data[i]) : "   ");
                 boolean printable = i < data.length && data[i] > ' ' - 1 && data[i] < 0x7f;
                 text.append(i >= data.length ? ' ' : printable ? (char) data[i] : '.');
             }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -59,7 +60,7 @@ public final class ServerProcess implements Deployment {
     static ServerProcess start(ServerKind kind, ServerOptions options, int port, int id, List<String> lines)
             throws IOException {
         Files.createDirectories(options.home());
-        Path directory = Files.createTempDirectory(options.home(), kind.name().toLowerCase() + "-");
+        Path directory = Files.createTempDirectory(options.home(), kind.name().toLowerCase(Locale.ROOT) + "-");
         Files.writeString(directory.resolve("zoo.cfg"), configuration(directory, port, options, lines));
         Files.writeString(directory.resolve("logback.xml"), logging());
         if (id != 0) {

@@ -69,6 +69,7 @@ class ArchitectureTest {
                 rule("treeDoesNotKnowZab", Rules::treeDoesNotKnowZab, "TreeThatKnowsFiles"),
                 rule("onlyConfigurationReadsTheEnvironment", Rules::onlyConfigurationReadsTheEnvironment, "Impure"),
                 rule("onlyMainExits", Rules::onlyMainExits, "Impure"),
+                rule("nothingUsesTheDefaultLocale", Rules::nothingUsesTheDefaultLocale, "Impure"),
                 rule("publicMethodsNameTheirErrors", Rules::publicMethodsNameTheirErrors, "Impure"));
     }
 

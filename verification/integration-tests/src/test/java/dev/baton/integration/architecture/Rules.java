@@ -74,6 +74,22 @@ final class Rules {
     private static final Set<String> EXITS =
             Set.of("java.lang.System.exit", "java.lang.Runtime.exit", "java.lang.Runtime.halt");
 
+    /** The methods that use the default locale unless they get one. */
+    private static final Set<String> LOCALIZED = Set.of(
+            "java.lang.String.format",
+            "java.lang.String.formatted",
+            "java.lang.String.toLowerCase",
+            "java.lang.String.toUpperCase",
+            "java.io.PrintStream.format",
+            "java.io.PrintStream.printf",
+            "java.io.PrintWriter.format",
+            "java.io.PrintWriter.printf",
+            "java.text.DecimalFormat.<init>",
+            "java.text.MessageFormat.format",
+            "java.text.NumberFormat.getInstance",
+            "java.text.SimpleDateFormat.<init>",
+            "java.time.format.DateTimeFormatter.ofPattern");
+
     private Rules() {}
 
     /** Rule 1: wire uses no other module. */
@@ -362,6 +378,18 @@ final class Rules {
                 .and()
                 .areDeclaredInClassesThat(packages.member())
                 .should(new ThrowsNothingGeneral())
+                .allowEmptyShould(true);
+    }
+
+    /** Rule 12: letter case, digits and separators do not depend on the default locale. */
+    static ArchRule nothingUsesTheDefaultLocale(PackageMap packages) {
+        return noClasses()
+                .that(packages.member())
+                .should()
+                .accessTargetWhere(isOneOf(LOCALIZED)
+                        .and(describe(
+                                "has no Locale parameter",
+                                access -> !access.getTarget().getFullName().contains("java.util.Locale"))))
                 .allowEmptyShould(true);
     }
 
