@@ -136,18 +136,15 @@ final class ConfigCheck {
         }
     }
 
-    /** Adds a finding, unless it is about an unusable store, which already has one of its own. */
+    /** Adds a finding, unless it repeats an earlier error, such as that of an unusable store. */
     private void addUnlessReported(Finding finding) {
-        if (errors().noneMatch(check -> finding.detail().startsWith("Option " + check + ":"))) {
+        if (errors().map(Finding::detail).noneMatch(finding.detail()::contains)) {
             findings.add(finding);
         }
     }
 
-    /** Returns the names of the checks that have failed so far. */
-    private Stream<String> errors() {
-        return findings.stream()
-                .filter(finding -> finding.level() == Finding.Level.ERROR)
-                .map(Finding::check);
+    private Stream<Finding> errors() {
+        return findings.stream().filter(finding -> finding.level() == Finding.Level.ERROR);
     }
 
     /** Returns the options as the server reads them, or null if it would refuse them. */
@@ -195,7 +192,7 @@ final class ConfigCheck {
                         "The newest transaction log is missing. The member will resynchronize from the others."));
             }
             // Skip the data check if a data directory is unusable, since that has already been reported.
-            if (errors().noneMatch(List.of("dataDir", "dataLogDir")::contains)) {
+            if (errors().map(Finding::check).noneMatch(List.of("dataDir", "dataLogDir")::contains)) {
                 StartChecks.checkData(loaded, check);
             }
             RecoveredState state = check.state();

@@ -216,6 +216,14 @@ class ConfigCheckTest {
     }
 
     @Test
+    void aStoreThatStopsTheServerIsReportedOnce() throws IOException {
+        assertThat(errorsOf("secureClientPort=2281", "ssl.clientAuth=none", "ssl.keyStore.location=./missing.pem"))
+                .singleElement()
+                .asString()
+                .contains("missing.pem cannot be read");
+    }
+
+    @Test
     void aCertificateThatOtherMembersWouldRefuseIsAnError() throws IOException {
         Files.writeString(dir.resolve("myid"), "1");
         for (String sample : List.of("issued.pem", "trusted.pem")) {
