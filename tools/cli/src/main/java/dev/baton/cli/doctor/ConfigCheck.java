@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -141,11 +142,8 @@ final class ConfigCheck {
         }
     }
 
-    /** Returns the names of the checks that have failed so far. */
-    private Stream<String> errors() {
-        return findings.stream()
-                .filter(finding -> finding.level() == Finding.Level.ERROR)
-                .map(Finding::check);
+    private Stream<Finding> errors() {
+        return findings.stream().filter(finding -> finding.level() == Finding.Level.ERROR);
     }
 
     /** Returns the options as the server reads them, or null if it would refuse them. */
@@ -193,7 +191,7 @@ final class ConfigCheck {
                         "The newest transaction log is missing. The member will resynchronize from the others."));
             }
             // Skip the data check if a data directory is unusable, since that has already been reported.
-            if (errors().noneMatch(List.of("dataDir", "dataLogDir")::contains)) {
+            if (errors().map(Finding::check).noneMatch(List.of("dataDir", "dataLogDir")::contains)) {
                 StartChecks.checkData(loaded, check);
             }
             RecoveredState state = check.state();
@@ -243,8 +241,8 @@ final class ConfigCheck {
         try {
             FileStore disk = Files.getFileStore(dir);
             double free = (double) disk.getUsableSpace() / Math.max(1, disk.getTotalSpace());
-            String text =
-                    String.format("%s has %.0f %% free, %.1f GiB.", dir, free * 100, disk.getUsableSpace() / GIBIBYTE);
+            String text = String.format(
+                    Locale.ROOT, "%s has %.0f %% free, %.1f GiB.", dir, free * 100, disk.getUsableSpace() / GIBIBYTE);
             findings.add(
                     free < FREE_MIN
                             ? Finding.ofLowDisk(option, text, (double) disk.getUsableSpace())
