@@ -332,7 +332,7 @@ class HealthUnderFaultsIT {
         awaitReports(Truth.HEALTHY);
         assertThat(terminal().run("doctor"))
                 .contains("All members have the same settings")
-                .containsPattern("OK +sessionSecret");
+                .containsPattern("WARN +sessionSecret +No member has one");
         String secret = "known only to member 1";
         ensemble.kill(1);
         ensemble.configure(
