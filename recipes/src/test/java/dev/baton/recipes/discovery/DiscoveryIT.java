@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -489,8 +490,10 @@ class DiscoveryIT extends RecipeSuite {
         assertThat(ours.getPayload()).isEqualTo("our payload");
         assertThat(ours.getAddress()).isEqualTo("10.0.0.1");
         assertThat(ours.getPort()).isEqualTo(8080);
-        assertThat(ours.buildUriSpec()).isEqualTo("http://10.0.0.1:8080/orders?of=ours&is=dynamic");
-        assertThat(mine.instance().uri()).hasToString(ours.buildUriSpec());
+        String uri = "http://10.0.0.1:8080/orders?of=ours&is=";
+        // Curator converts the type with the default locale, which gives a dotless i in Turkish.
+        assertThat(ours.buildUriSpec()).isEqualTo(uri + "DYNAMIC".toLowerCase(Locale.getDefault()));
+        assertThat(mine.instance().uri()).hasToString(uri + "dynamic");
         assertThat(ours.isEnabled()).isTrue();
         assertThat(theirs.queryForInstances("orders")).hasSize(2);
         get(mine.setStateAsync(InstanceState.DRAINING));

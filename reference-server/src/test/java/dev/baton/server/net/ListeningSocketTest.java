@@ -12,6 +12,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -167,9 +168,7 @@ class ListeningSocketTest {
         socket.unbind().join();
         assertNobodyListens(where);
         ServerSocket somebody = occupied(where);
-        assertThatThrownBy(() -> socket.bind(where).join())
-                .hasCauseInstanceOf(IOException.class)
-                .hasMessageContaining("in use");
+        assertThatThrownBy(() -> socket.bind(where).join()).hasCauseInstanceOf(BindException.class);
         somebody.close();
         assertThat(socket.bind(where).join().getPort()).isEqualTo(where.port());
         awaitListening(where);
