@@ -81,15 +81,17 @@ public final class EnsembleProbe {
         ports.find(given);
         AdminView view = ports.bestView();
         EnsembleState ensemble = view == null ? null : view.read(queries, given);
-        // The other addresses may repeat a server of the connect string under another name.
+        // The other addresses may repeat a server of the connect string, under another name or on another network.
+        List<MemberState> viewed = ensemble == null ? List.of() : ensemble.members();
         List<MemberState> witnesses = given.stream()
-                .filter(state ->
-                        connect.contains(state.address()) || connect.stream().noneMatch(state::isAt))
+                .filter(state -> connect.contains(state.address())
+                        || connect.stream().noneMatch(state::isAt)
+                                && viewed.stream()
+                                        .noneMatch(member -> member.isAt(state.address()) && member.hasModeOf(state)))
                 .toList();
         if (ensemble != null && covers(ensemble, witnesses, queries)) {
             // The view does not show why clients on this machine cannot connect.
             boolean noneAnswers = clientPorts.stream().noneMatch(MemberState::isAnswering);
-            List<MemberState> viewed = ensemble.members();
             clientPorts.stream()
                     .filter(port -> noneAnswers || port.hasProblem(Problem.Kind.TLS))
                     // The diagnosis of a serving member has the reason already.

@@ -1,5 +1,6 @@
 package dev.baton.cli.ensemble;
 
+import dev.baton.cli.ServerAddress;
 import dev.baton.server.health.Verdict;
 import dev.baton.server.quorum.QuorumVerifier;
 import java.util.Comparator;
@@ -29,6 +30,11 @@ public record EnsembleState(
         this(namedMembers, members, null, null, members, List.of());
     }
 
+    /** Returns whether any address in the connect string answers. */
+    public boolean isReachable() {
+        return clientPorts.stream().anyMatch(MemberState::isAnswering);
+    }
+
     /** Returns the IDs of the listed members for which no server is known. */
     public List<Long> unlocated() {
         return namedMembers.stream()
@@ -42,15 +48,20 @@ public record EnsembleState(
      * tunnel is not the address of any member.
      */
     public @Nullable MemberState clientPortOf(MemberState state) {
-        // If the member is alone on its machine, a silent port there is the one on which it should be listening.
-        boolean isAlone = members.stream()
-                .filter(other -> other.member() != null && !other.isSameServer(state))
-                .noneMatch(other -> other.address().sharesMachineWith(state.address()));
         return clientPorts.stream()
-                .filter(port -> state.isAt(port.address())
-                        || isAlone && !port.isAnswering() && state.address().sharesMachineWith(port.address()))
+                .filter(port ->
+                        state.isAt(port.address()) || !port.isAnswering() && mayBeMeantFor(state, port.address()))
                 .min(Comparator.comparing(port -> !port.isAnswering()))
                 .orElse(null);
+    }
+
+    /** Returns whether an address could be the one at which a member should listen, and no other member explains it. */
+    private boolean mayBeMeantFor(MemberState state, ServerAddress address) {
+        return state.address().sharesMachineWith(address)
+                && members.stream()
+                        .filter(other -> other.member() != null && !other.isSameServer(state))
+                        .filter(other -> other.address().sharesMachineWith(address))
+                        .allMatch(other -> other.isServing() && !other.isAt(address));
     }
 
     /** Returns {@link #clientPortOf} if it is silent although the member is serving, and otherwise null. */

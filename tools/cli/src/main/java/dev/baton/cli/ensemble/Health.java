@@ -56,7 +56,7 @@ public record Health(Verdict verdict, int exitCode) {
 
     /** Checks from the worst outcome to the best, so that a further problem never improves the result. */
     private static int exitCodeOf(EnsembleState ensemble, List<MemberHealth> members, Verdict verdict) {
-        if (ensemble.clientPorts().stream().noneMatch(MemberState::isAnswering)) {
+        if (!ensemble.isReachable()) {
             return ExitCode.NOT_CONNECTED;
         }
         List<MemberState> serving = select(ensemble.members(), MemberState::isServing);
@@ -80,15 +80,21 @@ public record Health(Verdict verdict, int exitCode) {
         List<MemberState> ports = ensemble.clientPorts();
         List<MemberState> silent = ensemble.members().stream()
                 .flatMap(state -> Stream.ofNullable(ensemble.silentPortOf(state)))
+                .distinct()
                 .toList();
-        if (silent.isEmpty() && ports.stream().noneMatch(MemberState::isAnswering)) {
+        if (silent.isEmpty() && !ensemble.isReachable()) {
             // These belong to a load balancer or a tunnel. The verdict covers the addresses of the members.
             silent = select(ports, port -> ensemble.members().stream().noneMatch(state -> state.isAt(port.address())));
+        }
+        boolean anyAccepts = ports.stream().anyMatch(port -> port.isServing() && !port.refusesClients());
+        if (!anyAccepts && ports.stream().anyMatch(MemberState::refusesClients)) {
+            // A leader with leaderServes=no proves that there is a quorum, but is of no use to clients.
+            silent = select(ports, port -> !port.isAnswering());
         }
         if (silent.isEmpty()) {
             return null;
         }
-        return ports.stream().anyMatch(port -> port.isServing() && !port.refusesClients())
+        return anyAccepts
                 ? new Verdict.Finding(Level.WARNING, "This machine cannot connect to " + addresses(silent) + ".", "")
                 : new Verdict.Finding(
                         Level.ERROR,

@@ -81,7 +81,8 @@ public record MemberState(
         return problem != null && problem.kind() == kind;
     }
 
-    boolean hasTimedOut() {
+    /** Returns whether the server has not responded in time. */
+    public boolean hasTimedOut() {
         return hasProblem(Problem.Kind.TIMEOUT);
     }
 
@@ -95,6 +96,10 @@ public record MemberState(
     /** Returns the name of the member's role, such as {@code follower}, or null if it has none or did not respond. */
     public @Nullable String role() {
         return srvr == null || is(Mode.NOT_SERVING) ? null : srvr.mode().label();
+    }
+
+    boolean hasModeOf(MemberState other) {
+        return srvr != null && other.is(srvr.mode());
     }
 
     private boolean is(Mode mode) {

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -81,11 +82,17 @@ public final class RestartCommand implements Callable<Integer> {
         List<MemberState> members = membersOf(ensemble);
         String obstacle = obstacleOf(ensemble);
         if (obstacle != null) {
-            throw new CommandException(ExitCode.FAILED, "Refused: " + obstacle + " See 'baton status'.");
+            // Only an admin port can tell a broken client port from a member that is down.
+            boolean mayBeUp = ensemble.verdict() == null && !members.stream().allMatch(MemberState::isAnswering);
+            String advice =
+                    mayBeUp ? " If only a client port is at fault, give the URL of an admin port with --admin." : "";
+            throw new CommandException(ExitCode.FAILED, "Refused: " + obstacle + " See 'baton status'." + advice);
         }
+        Map<MemberState, MemberState> ports = clientPortsOf(members, ensemble);
         // A member that clients cannot reach goes first, so that no other one is touched unless the restart cures it.
         members.sort(Comparator.comparing(MemberState::isLeader)
-                .thenComparing(state -> ensemble.silentPortOf(state) == null));
+                .thenComparing(
+                        state -> !ports.containsKey(state) || ports.get(state).isAnswering()));
         if (dryRun) {
             members.forEach(member -> baton.printLine(commandOf(member)));
             return ExitCode.OK;
@@ -99,9 +106,8 @@ public final class RestartCommand implements Callable<Integer> {
             if (!removed.contains(member)) {
                 baton.printNote("[" + (members.indexOf(member) + 1) + "/" + members.size() + "] " + commandOf(member));
                 done++;
-                ServerAddress clientAddress = clientAddressOf(before, ensemble);
                 execute(member);
-                removed = awaitRestart(member, started, clientAddress, members);
+                removed = awaitRestart(member, started, ports.get(member), ensemble, members);
             }
         }
         Long staying = removed.isEmpty() ? memberOfUnfinishedShrink(members) : null;
@@ -315,10 +321,15 @@ public final class RestartCommand implements Callable<Integer> {
      * exit before the restart takes place.
      *
      * @param started when the member last started, as {@link #startOf} returns it
-     * @param clientAddress its {@link #clientAddressOf} before the restart
+     * @param formerPort its entry in {@link #clientPortsOf}
+     * @param atStart the ensemble before the first restart
      */
     private List<MemberState> awaitRestart(
-            MemberState member, double started, @Nullable ServerAddress clientAddress, List<MemberState> members)
+            MemberState member,
+            double started,
+            @Nullable MemberState formerPort,
+            EnsembleState atStart,
+            List<MemberState> members)
             throws InterruptedException {
         long deadline = System.nanoTime() + maxWait.toNanos();
         boolean restarted = false;
@@ -337,10 +348,12 @@ public final class RestartCommand implements Callable<Integer> {
                     ? awaitedForSync(ensemble, members)
                     : member.address() + " to restart";
             MemberState port = now == null ? null : ensemble.clientPortOf(now);
-            ServerAddress address = port == null ? clientAddress : port.address();
-            if (awaited == null && now != null && address != null) {
-                Problem problem = tryClient(address, ensemble);
-                awaited = problem == null ? null : address + " to accept a client (" + problem + ")";
+            port = port == null ? formerPort : port;
+            if (awaited == null && now != null && port != null) {
+                Problem problem = tryClient(port.address(), ensemble);
+                awaited = problem == null ? null : port.address() + " to accept a client (" + problem + ")";
+            } else if (awaited == null && atStart.isReachable() && !ensemble.isReachable()) {
+                awaited = baton.servers() + " to accept a client again";
             }
             if (awaited != null) {
                 steady = 0;
@@ -353,7 +366,7 @@ public final class RestartCommand implements Callable<Integer> {
                     baton.printNote(member.address() + " is serving. Cannot verify that it restarted, because its"
                             + " admin port is unreachable.");
                 }
-                if (now != null && address == null) {
+                if (now != null && port == null) {
                     baton.printNote("Not checked: whether " + member.describe() + " accepts clients. Its address is not"
                             + " in --connect, and this machine cannot reach it directly.");
                 }
@@ -363,15 +376,26 @@ public final class RestartCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns the address at which a member must accept clients: the one in the connect string, or else its own if that
-     * answers. Returns null if only a tunnel or a load balancer leads to the member.
+     * Returns the current response of the address at which each member must accept clients: the one in the connect string,
+     * or else its own. Leaves out the members to which only a tunnel or a load balancer leads.
      */
-    private @Nullable ServerAddress clientAddressOf(MemberState state, EnsembleState ensemble) {
-        MemberState port = ensemble.clientPortOf(state);
-        if (port != null) {
-            return port.address();
+    private Map<MemberState, MemberState> clientPortsOf(List<MemberState> members, EnsembleState ensemble) {
+        Map<MemberState, MemberState> ports = new HashMap<>();
+        Map<MemberState, MemberState> own = new HashMap<>();
+        for (MemberState state : members) {
+            MemberState port = ensemble.clientPortOf(state);
+            if (port == null) {
+                own.put(state, EnsembleProbe.ask(baton, state.address()));
+            } else {
+                ports.put(state, port);
+            }
         }
-        return EnsembleProbe.ask(baton, state.address()).isAnswering() ? state.address() : null;
+        // If one of the members' own addresses works from here, another one that refuses is broken, not out of reach.
+        if (own.values().stream().anyMatch(MemberState::isAnswering)) {
+            own.values().removeIf(MemberState::hasTimedOut);
+            ports.putAll(own);
+        }
+        return ports;
     }
 
     /** Returns why a client cannot connect to an address, or null if it can. */

@@ -64,11 +64,6 @@ public record AdminClient(
         }
     }
 
-    /** Creates a client for a URL that the operator has given, whose commands run on the server that receives them. */
-    public AdminClient(String url, @Nullable AuthInfo auth, @Nullable SSLContext tls, int timeoutMillis) {
-        this(url, auth, tls, timeoutMillis, null, true);
-    }
-
     /**
      * Returns a client without credentials for one of the {@link BatonCommand#adminUrls}.
      *

@@ -170,6 +170,13 @@ class HealthTest {
     }
 
     @Test
+    void withoutAnAdminPortSuchALeaderDoesNotHideAnOutageEither() {
+        assertThat(healthOf(state(1, null), state(2, null), state(3, "leader", "Conditions: no-clients"))
+                        .exitCode())
+                .isEqualTo(ExitCode.FAILED);
+    }
+
+    @Test
     void aMemberThatListensOnTheWrongPortIsOutOfReach() {
         EnsembleState ensemble = reported(Level.GOOD, silent(new ServerAddress("h1", 4), null), state(2, "follower"));
 

@@ -22,6 +22,6 @@ public final class MemberStates {
     }
 
     public static MemberState withAdmin(MemberState state, String url) {
-        return state.withAdmin(new AdminClient(url, null, null, 10_000), Map.of());
+        return state.withAdmin(new AdminClient(url, null, null, 10_000, null, true), Map.of());
     }
 }

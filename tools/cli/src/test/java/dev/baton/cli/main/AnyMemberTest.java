@@ -395,6 +395,29 @@ class AnyMemberTest {
                 .hasSize(3);
     }
 
+    @Test
+    @Tag("extended")
+    void membersWithTwoAddressesAreNotTwoEnsembles() throws IOException {
+        start(Place.MEMBER, "");
+        List<String> tunnels = new ArrayList<>();
+        for (BatonServer server : servers.values()) {
+            tunnels.add("127.0.0.1:" + balance(any -> server.clientPort()));
+        }
+        connect = String.join(",", tunnels);
+
+        assertThat(run(0, "restart --rolling --dry-run --exec {member}").lines())
+                .containsExactlyInAnyOrder("1", "2", "3");
+    }
+
+    @Test
+    @Tag("extended")
+    void aMemberOnTheWrongPortOfASharedMachineIsOutOfReach() throws IOException {
+        start(Place.MEMBER, "");
+        connect = servers.get(1).connectString() + "," + servers.get(2).connectString() + ",127.0.0.1:1";
+
+        assertThat(run(ExitCode.VOTER_MISSING, "status")).containsOnlyOnce("OUT OF REACH");
+    }
+
     private String allServers() {
         return servers.values().stream().map(BatonServer::connectString).collect(Collectors.joining(","));
     }

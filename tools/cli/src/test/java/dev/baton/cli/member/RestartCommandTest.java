@@ -259,9 +259,10 @@ class RestartCommandTest {
     }
 
     /** The members still replicate, and the admin port still answers. */
-    @Test
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
     @Tag("extended")
-    void aMistakeOnTheClientPortStopsTheRestartAndAnotherRestartRepairsIt() throws Exception {
+    void aMistakeOnTheClientPortStopsTheRestartAndAnotherRestartRepairsIt(int addresses) throws Exception {
         List<EnsembleMember> three =
                 IntStream.rangeClosed(1, 3).mapToObj(this::memberConfig).toList();
         int adminPort = reservePort();
@@ -294,8 +295,10 @@ class RestartCommandTest {
             for (BatonServer server : servers.values()) {
                 awaitSession(server);
             }
-            String connect =
-                    servers.values().stream().map(BatonServer::connectString).collect(Collectors.joining(","));
+            String connect = servers.values().stream()
+                    .skip(3 - addresses)
+                    .map(BatonServer::connectString)
+                    .collect(Collectors.joining(","));
             Settings settings = new Settings(
                     Map.of("BATON_CONNECT", connect, "BATON_ADMIN", "http://127.0.0.1:" + adminPort),
                     Path.of("/nonexistent"));
@@ -303,11 +306,12 @@ class RestartCommandTest {
             clientHost.set("127.0.0.2");
             assertThat(restartOnRequest(settings, "15", starter)).as("%s", err).isEqualTo(ExitCode.FAILED);
             assertThat(err.toString()).contains(" to accept a client (");
-            assertThat(restarted).hasSize(1);
+            assertThat(restartOnRequest(settings, "15", starter)).as("%s", err).isEqualTo(ExitCode.FAILED);
+            assertThat(restarted).containsOnly(restarted.get(0));
 
             clientHost.set("127.0.0.1");
             assertThat(restartOnRequest(settings, "60", starter)).as("%s", err).isEqualTo(ExitCode.OK);
-            assertThat(restarted).hasSize(4).startsWith(restarted.get(0), restarted.get(0));
+            assertThat(restarted).hasSize(5);
             assertThat(err.toString()).doesNotContain("Not checked");
         } finally {
             servers.values().forEach(BatonServer::close);

@@ -42,7 +42,7 @@ class AdminClientTest {
         http.start();
         try {
             AdminClient admin =
-                    new AdminClient("http://127.0.0.1:" + http.getAddress().getPort(), null, null, 30_000);
+                    new AdminClient("http://127.0.0.1:" + http.getAddress().getPort(), null, null, 30_000, null, true);
             assertRefused(() -> admin.get("sessions"));
             assertRefused(() -> admin.post("move_leader"));
         } finally {
@@ -114,7 +114,7 @@ class AdminClientTest {
         HttpServer http = serve(302, credentials, "/elsewhere");
         try {
             AdminClient admin =
-                    new AdminClient("http://127.0.0.1:" + http.getAddress().getPort(), SUPER, null, 30_000);
+                    new AdminClient("http://127.0.0.1:" + http.getAddress().getPort(), SUPER, null, 30_000, null, true);
 
             assertThatThrownBy(() -> admin.get("sessions")).hasMessageContaining("HTTP status 302");
             assertThat(credentials).containsExactly("digest super:secret");
@@ -138,7 +138,8 @@ class AdminClientTest {
     @Test
     void aLateAnswerCanBelongToACommandThatHasRun() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-            AdminClient admin = new AdminClient("http://127.0.0.1:" + silent.getLocalPort(), null, null, 100);
+            AdminClient admin =
+                    new AdminClient("http://127.0.0.1:" + silent.getLocalPort(), null, null, 100, null, true);
             assertThatThrownBy(() -> admin.post("move_leader"))
                     .hasMessageContaining("did not respond within 100 ms. The command may have taken effect");
         }

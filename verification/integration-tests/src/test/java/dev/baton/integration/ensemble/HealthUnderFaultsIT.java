@@ -512,7 +512,7 @@ class HealthUnderFaultsIT {
     }
 
     private static AdminClient admin(int id) {
-        return new AdminClient(ADMINS.get(id - 1), null, null, 30_000);
+        return new AdminClient(ADMINS.get(id - 1), null, null, 30_000, null, true);
     }
 
     /** Scrapes a member as Prometheus does, and returns the value of each series. */
