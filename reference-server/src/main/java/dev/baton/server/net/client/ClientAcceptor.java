@@ -212,7 +212,7 @@ public final class ClientAcceptor {
                 ? new TlsDetector(
                         Objects.requireNonNull(handshakes),
                         new ClientTlsPort(this, Objects.requireNonNull(settings), connection, !secure))
-                : admit(connection, List.of());
+                : admit(connection, List.of(), limits.handshakeMillis());
     }
 
     /** An accepted connection whose client has not been authenticated yet. */
@@ -245,13 +245,16 @@ public final class ClientAcceptor {
         return TimeUnit.NANOSECONDS.toMillis(driver.nanoTime() - connection.acceptedNanos);
     }
 
-    /** Creates the request handler for a client that has been authenticated with these identities. */
-    ClientHandler admit(PendingConnection connection, List<AclId> proved) {
+    /**
+     * Creates the request handler for a client that has been authenticated with these identities.
+     *
+     * @param handshakeMillis the time left to receive the first frame
+     */
+    ClientHandler admit(PendingConnection connection, List<AclId> proved, long handshakeMillis) {
         IpAddress address = IpAddress.of(connection.remote.getAddress().getAddress());
         RemoteClient peer = new RemoteClient(address, connection.remote.getPort(), proved);
         SocketClientChannel channel =
                 new SocketClientChannel(nextChannelId++, peer, connection.channel, limits.stalledMillis());
-        long handshakeMillis = Math.max(1, limits.handshakeMillis() - ageMillis(connection));
         ClientHandler handler = new ClientHandler(channel, this, handshakeMillis, connection.probeOnly);
         connection.reads.limitTo(handler::readBytesMax);
         return handler;

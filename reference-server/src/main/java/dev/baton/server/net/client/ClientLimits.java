@@ -6,7 +6,7 @@ package dev.baton.server.net.client;
  * @param frameBytesMax the maximum frame length
  * @param perAddressMax the maximum number of connections per address, or 0 for no limit
  * @param totalMax the maximum number of connections, or 0 for no limit
- * @param handshakeMillis the timeout for the first frame, measured from when the connection is accepted
+ * @param handshakeMillis the timeout for the first frame, measured from when the connection is accepted or its TLS handshake ends
  * @param backlog the size of the kernel's accept queue, or -1 for the platform default
  * @param stalledMillis the time after which the server disconnects a client that reads none of its replies
  * @param largeFramesBytesMax the total memory for large frames being received, across all connections

@@ -31,8 +31,13 @@ record ClientTlsPort(
 
     @Override
     public void admit(ChannelHandlerContext before, @Nullable SSLSession session) {
-        ClientHandler handler = acceptor.admit(
-                connection, session == null ? List.of() : CertificateIdentity.of(session, tls.identity()));
+        // The timeout starts again after a TLS handshake, which may have waited for the server for longer than that.
+        ClientHandler handler = session == null
+                ? acceptor.admit(connection, List.of(), handshakeMillis())
+                : acceptor.admit(
+                        connection,
+                        CertificateIdentity.of(session, tls.identity()),
+                        acceptor.limits().handshakeMillis());
         before.pipeline().addAfter(before.name(), null, handler);
         handler.channelActive(before.pipeline().context(handler));
     }

@@ -1,6 +1,7 @@
 package dev.baton.server.net.peer;
 
 import dev.baton.server.net.tls.CertificateNames;
+import dev.baton.server.net.tls.HandshakeWork;
 import dev.baton.server.net.tls.TlsDetector;
 import dev.baton.server.net.tls.TlsHandler;
 import dev.baton.server.net.tls.TlsHandshakeLimiter;
@@ -101,22 +102,24 @@ final class PeerTls {
             done.accept("");
             return;
         }
-        handshakes.connecting(
-                settings.connecting(),
-                channel.eventLoop(),
-                host,
-                channel.remoteAddress().getPort(),
-                settings.checksHost(),
-                engine -> shakeHands(channel, engine, timeoutMillis, done));
+        int port = channel.remoteAddress().getPort();
+        HandshakeWork work = handshakes.workFor(channel);
+        work.createEngine(
+                () -> settings.connecting().engineTo(host, port, settings.checksHost()),
+                engine -> shakeHands(channel, work, engine, timeoutMillis, done));
     }
 
-    private void shakeHands(
-            SocketChannel channel, @Nullable SSLEngine engine, int timeoutMillis, Consumer<String> done) {
+    private static void shakeHands(
+            SocketChannel channel,
+            HandshakeWork work,
+            @Nullable SSLEngine engine,
+            int timeoutMillis,
+            Consumer<String> done) {
         if (engine == null || !channel.isActive()) {
-            done.accept(engine == null ? "this member's certificate is unusable" : "connection closed");
+            done.accept(channel.isActive() ? "this member's certificate is unusable" : "connection closed");
             return;
         }
-        TlsHandler tls = new TlsHandler(engine, handshakes, timeoutMillis);
+        TlsHandler tls = new TlsHandler(engine, work, Math.max(1, timeoutMillis));
         channel.pipeline().addFirst(tls);
         tls.handshakeFuture().addListener(ended -> done.accept(ended.isSuccess() ? "" : textOf(ended.cause())));
         channel.config().setAutoRead(true);

@@ -2,8 +2,8 @@ package dev.baton.server.net.tls;
 
 import dev.baton.server.net.ServerEventLoop;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -14,12 +14,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects from the first byte whether an accepted connection uses TLS. It admits connections without TLS only if the
- * port allows them. It stays the first handler of a TLS connection, to prevent a second handshake.
+ * port allows them. It stays the first handler of a TLS connection, to limit the handshake and prevent a second one.
  */
-public final class TlsDetector extends ChannelInboundHandlerAdapter {
+public final class TlsDetector extends ChannelDuplexHandler {
     private static final Logger LOG = LoggerFactory.getLogger(TlsDetector.class);
     private static final long HANDSHAKE_MILLIS_MAX = 10_000;
     private static final String TLS = "tls";
+
+    /** The shortest time between two checks of the handshake timeout. */
+    private static final long RECHECK_MILLIS = 100;
+
+    /**
+     * How much is read before the handshake has ended. Reading continues while the handshake waits for a worker, since
+     * the server would otherwise not notice that the peer has left. The JDK limits a certificate chain to 32 KiB.
+     */
+    private static final int HANDSHAKE_BYTES_MAX = 48 << 10;
 
     private enum State {
         UNDECIDED,
@@ -34,7 +43,11 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
     private final TlsRecords records = new TlsRecords();
     private State state = State.UNDECIDED;
     private boolean handshaking;
-    private @Nullable Future<?> detectionTimer;
+    private int handshakeBytes;
+
+    /** The timeout for the first byte, and then for the handshake. */
+    private @Nullable Future<?> timer;
+
     private @Nullable ByteBuf held;
 
     public TlsDetector(TlsHandshakeLimiter limiter, TlsPort port) {
@@ -44,7 +57,7 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        detectionTimer = ctx.executor()
+        timer = ctx.executor()
                 .schedule(
                         () -> refuse(ctx, TlsRefusal.TIMEOUT, "sent nothing"),
                         port.detectionMillis(),
@@ -54,16 +67,16 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        stopDetection();
+        stopTimer();
         releaseHeld();
-        handshakeEnded();
+        handshakeEnded(ctx);
         ctx.fireChannelInactive();
     }
 
-    private void stopDetection() {
-        if (detectionTimer != null) {
-            detectionTimer.cancel(false);
-            detectionTimer = null;
+    private void stopTimer() {
+        if (timer != null) {
+            timer.cancel(false);
+            timer = null;
         }
     }
 
@@ -74,27 +87,60 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void handshakeEnded() {
+    private void handshakeEnded(ChannelHandlerContext ctx) {
         if (handshaking) {
+            boolean paused = isPaused();
             handshaking = false;
             limiter.end();
+            stopTimer();
+            if (paused) {
+                ctx.channel().config().setAutoRead(true);
+            }
+        }
+    }
+
+    private boolean isPaused() {
+        return handshaking && handshakeBytes > HANDSHAKE_BYTES_MAX;
+    }
+
+    /** Enforces the pause, because Netty asks for more bytes until a handshake has ended. */
+    @Override
+    public void read(ChannelHandlerContext ctx) {
+        if (!isPaused()) {
+            ctx.read();
         }
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf read = (ByteBuf) message;
+        if (state == State.UNDECIDED || handshaking) {
+            handshakeBytes += read.readableBytes();
+        }
         switch (state) {
             case UNDECIDED -> decide(ctx, read);
-            case WAITING ->
-                held = held == null ? read : ctx.alloc().compositeBuffer().addComponents(true, held, read);
+            case WAITING -> hold(ctx, read);
             case TLS -> pass(ctx, read);
             case REFUSED -> read.release();
+        }
+        if (isPaused()) {
+            ctx.channel().config().setAutoRead(false);
+        }
+    }
+
+    private void hold(ChannelHandlerContext ctx, ByteBuf read) {
+        try {
+            if (held == null) {
+                held = ctx.alloc().buffer(read.readableBytes());
+            }
+            held.writeBytes(read);
+        } finally {
+            read.release();
         }
     }
 
     private void decide(ChannelHandlerContext ctx, ByteBuf read) {
-        stopDetection();
+        stopTimer();
         if (read.getUnsignedByte(read.readerIndex()) != TlsRecords.HANDSHAKE) {
             if (port.admitsPlain()) {
                 port.admit(ctx, null);
@@ -110,31 +156,44 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
         } else {
             handshaking = true;
             state = State.WAITING;
-            held = read;
-            ctx.channel().config().setAutoRead(false);
-            limiter.accepting(ctx.channel().eventLoop(), engine -> begin(ctx, engine));
+            hold(ctx, read);
+            HandshakeWork work = limiter.workFor(ctx.channel());
+            work.createEngine(limiter.material()::engine, engine -> begin(ctx, work, engine));
+            watchHandshake(ctx, work, Math.min(HANDSHAKE_MILLIS_MAX, port.handshakeMillis()));
         }
     }
 
-    private void begin(ChannelHandlerContext ctx, @Nullable SSLEngine engine) {
+    /**
+     * Closes the connection once the peer has used up its time. Waiting for the workers does not count, because a peer
+     * that is cut off for the server's slowness only comes back and asks for the same work again.
+     */
+    private void watchHandshake(ChannelHandlerContext ctx, HandshakeWork work, long limitMillis) {
+        long leftMillis = limitMillis - work.peerMillis();
+        if (leftMillis <= 0) {
+            refuse(ctx, TlsRefusal.TIMEOUT, "");
+        } else {
+            Runnable check = () -> watchHandshake(ctx, work, limitMillis);
+            timer = ctx.executor().schedule(check, Math.max(RECHECK_MILLIS, leftMillis), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void begin(ChannelHandlerContext ctx, HandshakeWork work, @Nullable SSLEngine engine) {
         ByteBuf first = held;
-        held = null;
-        if (first == null) {
+        if (first == null || !ctx.channel().isActive()) {
             return;
         }
+        held = null;
         if (engine == null) {
             first.release();
             refuse(ctx, TlsRefusal.HANDSHAKE, "this server has no usable certificate");
             return;
         }
-        long handshakeMillis = Math.min(HANDSHAKE_MILLIS_MAX, port.handshakeMillis());
         ctx.pipeline()
-                .addAfter(ctx.name(), TLS, new TlsHandler(engine, limiter, handshakeMillis))
-                .addAfter(TLS, null, new TlsHandshakeHandler(port, this::handshakeEnded));
+                .addAfter(ctx.name(), TLS, new TlsHandler(engine, work, 0))
+                .addAfter(TLS, null, new TlsHandshakeHandler(port, () -> handshakeEnded(ctx)));
         state = State.TLS;
         pass(ctx, first);
         ctx.fireChannelReadComplete();
-        ctx.channel().config().setAutoRead(true);
     }
 
     private void pass(ChannelHandlerContext ctx, ByteBuf read) {

@@ -6,7 +6,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import javax.net.ssl.SSLException;
@@ -46,9 +45,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void failed(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof SslHandshakeTimeoutException) {
-            port.refuse(TlsRefusal.TIMEOUT, "");
-        } else if (cause instanceof NotSslRecordException) {
+        if (cause instanceof NotSslRecordException) {
             port.refuse(TlsRefusal.NOT_TLS, "");
         } else if (cause instanceof ClosedChannelException || isBroken(cause.getCause())) {
             LOG.debug(

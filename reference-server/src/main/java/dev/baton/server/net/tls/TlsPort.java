@@ -12,7 +12,7 @@ public interface TlsPort {
     /** Returns the timeout for the first byte of the connection. */
     long detectionMillis();
 
-    /** Returns the time remaining for the handshake. */
+    /** Returns the time that the peer has left for its part of the handshake. */
     long handshakeMillis();
 
     /**
