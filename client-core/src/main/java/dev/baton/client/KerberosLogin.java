@@ -53,7 +53,8 @@ final class KerberosLogin implements SaslOptions.Mechanism {
     public SaslClient start(String host) throws SaslException {
         PrivilegedExceptionAction<SaslClient> create = () -> create(host);
         try {
-            return Subject.doAs(subject(), create);
+            Subject subject = subject();
+            return new SubjectClient(subject, Subject.doAs(subject, create));
         } catch (LoginException e) {
             throw new SaslException("Kerberos login failed: " + e.getMessage(), e);
         } catch (PrivilegedActionException e) {
@@ -99,5 +100,64 @@ final class KerberosLogin implements SaslOptions.Mechanism {
             }
         }
         return false;
+    }
+
+    /**
+     * Evaluates challenges as the subject, because only then does the JDK keep the service ticket there. Otherwise each
+     * connection would ask the KDC again, and a client could not reconnect while the KDC is slow or down.
+     */
+    private static final class SubjectClient implements SaslClient {
+        private final Subject subject;
+        private final SaslClient client;
+
+        SubjectClient(Subject subject, SaslClient client) {
+            this.subject = subject;
+            this.client = client;
+        }
+
+        @Override
+        public byte @Nullable [] evaluateChallenge(byte[] challenge) throws SaslException {
+            PrivilegedExceptionAction<byte[]> evaluate = () -> client.evaluateChallenge(challenge);
+            try {
+                return Subject.doAs(subject, evaluate);
+            } catch (PrivilegedActionException e) {
+                throw (SaslException) e.getException();
+            }
+        }
+
+        @Override
+        public String getMechanismName() {
+            return client.getMechanismName();
+        }
+
+        @Override
+        public boolean hasInitialResponse() {
+            return client.hasInitialResponse();
+        }
+
+        @Override
+        public boolean isComplete() {
+            return client.isComplete();
+        }
+
+        @Override
+        public byte[] unwrap(byte[] incoming, int offset, int length) throws SaslException {
+            return client.unwrap(incoming, offset, length);
+        }
+
+        @Override
+        public byte[] wrap(byte[] outgoing, int offset, int length) throws SaslException {
+            return client.wrap(outgoing, offset, length);
+        }
+
+        @Override
+        public @Nullable Object getNegotiatedProperty(String name) {
+            return client.getNegotiatedProperty(name);
+        }
+
+        @Override
+        public void dispose() throws SaslException {
+            client.dispose();
+        }
     }
 }

@@ -2,6 +2,7 @@ package dev.baton.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.error.AuthFailedException;
 import dev.baton.client.event.ConnectionState;
@@ -11,6 +12,7 @@ import dev.baton.wire.session.ReplyHeader;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.security.auth.callback.Callback;
@@ -96,6 +98,37 @@ class SaslTest {
                         BatonClient.connect(ClientOptions.of(server.address()).withSasl(unlucky))) {
             assertThat(client.getData("/x").data()).hasSize(3);
             assertThat(starts).hasValueGreaterThanOrEqualTo(3);
+        }
+    }
+
+    /** The mechanism stands for a slow KDC, and the server for one that drops clients that have not logged in. */
+    @Test
+    void connectionsThatCloseDuringASlowLoginStartNoFurtherLogins() throws InterruptedException {
+        AtomicInteger starts = new AtomicInteger();
+        CompletableFuture<Void> kdcAnswers = new CompletableFuture<>();
+        SaslOptions slow = SaslOptions.of("GSSAPI", host -> {
+            starts.incrementAndGet();
+            kdcAnswers.join();
+            return Sasl.createSaslClient(new String[] {"EXTERNAL"}, null, "zookeeper", host, Map.of(), null);
+        });
+        AtomicInteger handshakes = new AtomicInteger();
+        FakeServer.Script impatient = connection -> {
+            connection.handshake();
+            if (handshakes.incrementAndGet() > 3) {
+                WireReader frame = connection.readFrame();
+                connection.send(new ReplyHeader(frame.readInt(), 0, 0), new dev.baton.wire.op.Sasl.Response(null));
+                connection.serveReads();
+            }
+        };
+        try (FakeServer server = new FakeServer(impatient);
+                BatonClient client =
+                        BatonClient.connect(ClientOptions.of(server.address()).withSasl(slow))) {
+            await().until(() -> handshakes.get() > 3);
+            kdcAnswers.complete(null);
+
+            assertThat(client.getData("/x").data()).hasSize(3);
+            // The first login, the last one, and perhaps the one before if its successor had not been queued yet.
+            assertThat(starts).hasValueLessThanOrEqualTo(3);
         }
     }
 

@@ -1,11 +1,13 @@
 package dev.baton.client.transport;
 
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.SerialWorker;
 import dev.baton.client.session.HostPort;
 import dev.baton.client.session.SessionInput;
 import dev.baton.client.session.SessionOutput;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,11 +29,20 @@ final class BlockingTasks {
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private volatile List<HostPort> lastHosts = List.of();
 
+    /**
+     * Runs one SASL step at a time. A step that waits for a slow KDC can outlast its connection, and must neither get
+     * company from each new connection nor replace the mechanism of a later one.
+     */
+    private final Executor saslSteps;
+
+    private volatile long saslAttempt;
+
     /** Creates an instance that passes each result to the state machine in a separate event loop task. */
     BlockingTasks(DriverConfig config, Dialer.Setup setup, Consumer<SessionInput> machine) {
         this.config = config;
         this.setup = setup;
         this.machine = machine;
+        saslSteps = new SerialWorker(setup.blocking());
     }
 
     void tell(SessionInput input) {
@@ -98,7 +109,11 @@ final class BlockingTasks {
         if (steps == null) {
             return;
         }
-        setup.blocking().execute(() -> {
+        saslAttempt = step.attempt();
+        saslSteps.execute(() -> {
+            if (step.attempt() != saslAttempt) {
+                return; // its connection closed while it waited
+            }
             byte[] challenge = step.challenge();
             try {
                 SaslExchange.Step next =

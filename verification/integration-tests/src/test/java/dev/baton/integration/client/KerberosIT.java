@@ -28,6 +28,7 @@ import org.apache.zookeeper.client.ZKClientConfig;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,13 +125,27 @@ class KerberosIT {
     void aClientHasTheUserOfItsPrincipal(String client, String name) throws Exception {
         String principal = name + "@" + REALM;
         String user = setup.shortNames() ? name.split("/")[0] : principal;
-        assertThat(client.equals("baton") ? batonUsers(principal) : apacheUsers(principal))
+        assertThat(
+                        client.equals("baton")
+                                ? batonUsers(SaslOptions.kerberos(principal, keyTab))
+                                : apacheUsers(principal))
                 .contains("sasl:" + user);
     }
 
-    private static List<String> batonUsers(String principal) throws InterruptedException {
-        ClientOptions options =
-                ClientOptions.of("localhost:" + running.port()).withSasl(SaslOptions.kerberos(principal, keyTab));
+    @Test
+    void aClientReconnectsWhileTheKdcIsDown() throws InterruptedException {
+        SaslOptions login = SaslOptions.kerberos("alice@" + REALM, keyTab);
+        List<String> users = batonUsers(login);
+        kdc.link().refuse();
+        try {
+            assertThat(batonUsers(login)).isEqualTo(users);
+        } finally {
+            kdc.link().heal();
+        }
+    }
+
+    private static List<String> batonUsers(SaslOptions login) throws InterruptedException {
+        ClientOptions options = ClientOptions.of("localhost:" + running.port()).withSasl(login);
         try (BatonClient client = BatonClient.connect(options)) {
             return client.whoAmI().stream()
                     .map(id -> id.authScheme() + ":" + id.user())

@@ -1,5 +1,6 @@
 package dev.baton.integration.harness;
 
+import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,12 +18,12 @@ public final class KeyDistributionCentre implements AutoCloseable {
     public static final String JVM_CONFIGURATION = "java.security.krb5.conf";
 
     private final Path directory;
-    private final int port;
+    private final FaultProxy link;
     private final SimpleKdcServer server;
 
     private KeyDistributionCentre(Path directory, int port, SimpleKdcServer server) {
         this.directory = directory;
-        this.port = port;
+        this.link = FaultProxy.to("localhost:" + port);
         this.server = server;
     }
 
@@ -53,6 +54,11 @@ public final class KeyDistributionCentre implements AutoCloseable {
         server.deletePrincipal(principal);
     }
 
+    /** Returns the proxy through which all clients reach the KDC. */
+    public FaultProxy link() {
+        return link;
+    }
+
     /** Writes a Kerberos configuration for the JDK that requests tickets with this lifetime. */
     public Path configuration(Duration lifetime) {
         try {
@@ -61,7 +67,7 @@ public final class KeyDistributionCentre implements AutoCloseable {
                     "[libdefaults]\n default_realm = " + REALM
                             + "\n udp_preference_limit = 1\n dns_lookup_kdc = false\n"
                             + " ticket_lifetime = " + lifetime.toSeconds() + "s\n"
-                            + "[realms]\n " + REALM + " = {\n kdc = localhost:" + port + "\n }\n");
+                            + "[realms]\n " + REALM + " = {\n kdc = " + link.connectString() + "\n }\n");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -75,6 +81,7 @@ public final class KeyDistributionCentre implements AutoCloseable {
 
     @Override
     public void close() throws KrbException {
+        link.close();
         server.stop();
         // The in-process KDC sets this property for its own clients.
         System.clearProperty(JVM_CONFIGURATION);
