@@ -69,10 +69,10 @@ public final class ClientOptions {
     }
 
     /**
-     * Sets the timeout of one connection attempt to one server, including the TLS and session handshakes. The default
-     * is 5 s.
+     * Sets the timeout for connecting to a server, including the TLS handshake. The session handshake that follows has
+     * the same timeout. The default is 5 s.
      *
-     * <p>With several servers, an attempt gets at most an equal share of the session timeout. The client gives up
+     * <p>With several servers, each step gets at most an equal share of the session timeout. The client gives up
      * sooner on a server that accepts the connection but does not answer the handshake.
      */
     public ClientOptions withConnectTimeout(Duration timeout) {

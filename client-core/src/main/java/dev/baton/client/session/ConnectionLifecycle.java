@@ -40,6 +40,14 @@ final class ConnectionLifecycle {
     /** The shortest wait for a handshake reply. It outlasts common pauses, such as garbage collections. */
     private static final long HANDSHAKE_NANOS_MIN = 750_000_000L;
 
+    /**
+     * How long the client waits for a TLS handshake before it also tries the next server, plus up to as much again at
+     * random. After an election, a thousand handshakes keep a small server busy for seconds.
+     */
+    private static final long TLS_PATIENCE_NANOS = 1_500_000_000L;
+
+    private static final long TLS_PATIENCE_NANOS_MIN = 500_000_000L;
+
     private static final int DOUBLINGS_MAX = 10;
 
     private static final HostPort NO_HOST = new HostPort("nowhere", 0);
@@ -58,6 +66,8 @@ final class ConnectionLifecycle {
     private long closeDeadlineNanos = NEVER;
     private int unreachableCount;
     private int handshakeTimeouts;
+    private int slowDials;
+    private long tlsPatienceNanos;
     private String lastFailure = "no server has been reached yet";
 
     ConnectionLifecycle(HostCursor hosts, long connectTimeoutNanos) {
@@ -141,38 +151,62 @@ final class ConnectionLifecycle {
 
     // ---- connecting ----
 
-    /** Starts a connection attempt. */
-    void dial(long nowNanos, long sessionTimeoutNanos, SessionOutbox out) {
+    /**
+     * Starts a connection attempt.
+     *
+     * @param leaseExpiryNanos when a lease that a recipe relies on runs out, or {@link Keepalive#NEVER}
+     */
+    void dial(long nowNanos, long sessionTimeoutNanos, long leaseExpiryNanos, SessionOutbox out) {
         retryAtNanos = NEVER;
         phase = Phase.DIALLING;
         attempt++;
         dialledNanos = nowNanos;
         candidates = hosts.candidates(nowNanos);
         host = candidates.get(0);
+        // Jitter keeps a fleet of clients from losing patience together. A lease matters more than the servers' load,
+        // and a third of it leaves time for a second frozen server.
+        tlsPatienceNanos = Math.min(
+                (TLS_PATIENCE_NANOS + hosts.randomBelow(TLS_PATIENCE_NANOS)) << slowDials,
+                Math.max(TLS_PATIENCE_NANOS_MIN, (leaseExpiryNanos - nowNanos) / 3));
+        startStep(nowNanos, sessionTimeoutNanos);
+        out.add(new SessionOutput.Connect(attempt, candidates, tlsPatienceNanos));
+    }
+
+    /** Sets the deadline for connecting, or for the handshake after it. */
+    private void startStep(long nowNanos, long sessionTimeoutNanos) {
         // Give each host at most an equal share of the session timeout, so that one unresponsive server cannot use up
         // the time needed to resume the session on another.
         long share = sessionTimeoutNanos / hosts.size();
         attemptDeadlineNanos = nowNanos + Math.min(connectTimeoutNanos, Math.max(share, ATTEMPT_NANOS_MIN));
         limitAttemptWhileClosing(nowNanos);
-        out.add(new SessionOutput.Connect(attempt, candidates));
     }
 
     /**
-     * Records that a server accepted the connection. The client now sends the handshake.
+     * Records that a server accepted the connection. The client now sends the handshake, whose timeout starts afresh:
+     * giving up on a server that has just completed a slow TLS handshake would only cause another one.
      *
      * <p>The kernel also accepts connections for a frozen process, so the reply must come soon if there is another server
      * to try. That timeout doubles each time it expires, in case all servers are slow. Earlier replies are no guide to
      * it, because the only one is usually from the time when the JVM was starting.
      */
-    void reached(HostPort winner, boolean otherAddresses, long nowNanos) {
+    void reached(HostPort winner, boolean otherAddresses, long nowNanos, long sessionTimeoutNanos) {
         phase = Phase.HANDSHAKE;
         host = winner;
         hostHasOtherAddresses = otherAddresses;
         unreachableCount = 0;
         hosts.reached(winner);
         handshakeSentNanos = nowNanos;
+        long dialNanos = nowNanos - dialledNanos;
+        if (dialNanos >= tlsPatienceNanos) {
+            slowDials = doubled(slowDials);
+            // The hosts that the winner has overtaken may be frozen.
+            candidates.stream()
+                    .takeWhile(candidate -> !candidate.equals(winner))
+                    .forEach(overtaken -> passOver(overtaken, nowNanos, sessionTimeoutNanos));
+        }
+        startStep(nowNanos, sessionTimeoutNanos);
         if (hasOtherServer()) {
-            long timeoutNanos = Math.max(HANDSHAKE_NANOS_MIN, 4 * (nowNanos - dialledNanos)) << handshakeTimeouts;
+            long timeoutNanos = Math.max(HANDSHAKE_NANOS_MIN, 4 * dialNanos) << handshakeTimeouts;
             attemptDeadlineNanos = Math.min(attemptDeadlineNanos, nowNanos + timeoutNanos);
         }
     }
@@ -180,6 +214,7 @@ final class ConnectionLifecycle {
     /** Records a handshake reply, whether or not it grants a session. */
     void answered() {
         handshakeTimeouts = 0;
+        slowDials = 0;
     }
 
     /** Records that the server has opened the session. */
@@ -218,12 +253,22 @@ final class ConnectionLifecycle {
     void recordTimeout(long nowNanos, long sessionTimeoutNanos) {
         recordFailure();
         if (isConnected()) {
-            hosts.passOver(host, nowNanos + Math.min(sessionTimeoutNanos / 8, PASS_OVER_NANOS_MAX));
+            passOver(host, nowNanos, sessionTimeoutNanos);
+        } else {
+            slowDials = doubled(slowDials);
         }
         // Lengthen the next handshake timeout only if this attempt timed out during the handshake.
         if (phase == Phase.HANDSHAKE) {
-            handshakeTimeouts = Math.min(handshakeTimeouts + 1, DOUBLINGS_MAX);
+            handshakeTimeouts = doubled(handshakeTimeouts);
         }
+    }
+
+    private void passOver(HostPort silent, long nowNanos, long sessionTimeoutNanos) {
+        hosts.passOver(silent, nowNanos + Math.min(sessionTimeoutNanos / 8, PASS_OVER_NANOS_MAX));
+    }
+
+    private static int doubled(int doublings) {
+        return Math.min(doublings + 1, DOUBLINGS_MAX);
     }
 
     /** Records that the connection or attempt is over, without scheduling the next one. */

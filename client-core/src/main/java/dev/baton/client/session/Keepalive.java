@@ -151,8 +151,12 @@ final class Keepalive {
             return latest;
         }
         long since = unansweredSinceNanos();
-        long leaseAtStake = renewal.isWanted(since) && lease.expiryNanos() > since ? lease.expiryNanos() : NEVER;
-        return Math.min(latest, silence.deadlineNanos(since, leaseAtStake, operations, nowNanos));
+        return Math.min(latest, silence.deadlineNanos(since, leaseAtStakeNanos(since), operations, nowNanos));
+    }
+
+    /** Returns when the lease runs out if it is valid at the given time and a recipe relies on it, or else NEVER. */
+    long leaseAtStakeNanos(long atNanos) {
+        return renewal.isWanted(atNanos) && lease.expiryNanos() > atNanos ? lease.expiryNanos() : NEVER;
     }
 
     private long unansweredSinceNanos() {

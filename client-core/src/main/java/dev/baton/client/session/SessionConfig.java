@@ -9,7 +9,7 @@ import java.util.List;
  * @param hosts the servers in the order in which to try them; empty if {@link SessionInput.Hosts} supplies them before
  *     the start
  * @param sessionTimeoutMillis the session timeout to request
- * @param connectTimeoutNanos the timeout of one connection attempt, including the handshake
+ * @param connectTimeoutNanos the timeout for connecting, and for the handshake after it
  * @param backoffMinNanos the backoff after the first failed round over all hosts
  * @param backoffMaxNanos the maximum backoff
  * @param closeTimeoutNanos how long closing may take to reach a server and get its confirmation

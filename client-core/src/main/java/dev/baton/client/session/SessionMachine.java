@@ -107,7 +107,7 @@ public final class SessionMachine {
             case START -> {
                 // The client may have been closed while it was still looking up its hosts.
                 if (!closing) {
-                    connection.dial(nowNanos, timeoutNanos(), out);
+                    dial(nowNanos, out);
                 }
             }
             case TRANSPORT_UP -> onTransportUp((SessionInput.TransportUp) input, nowNanos, out);
@@ -222,11 +222,15 @@ public final class SessionMachine {
 
     // ---- connecting ----
 
+    private void dial(long now, SessionOutbox out) {
+        connection.dial(now, timeoutNanos(), keepalive.leaseAtStakeNanos(now), out);
+    }
+
     private void onTransportUp(SessionInput.TransportUp up, long now, SessionOutbox out) {
         if (!connection.isDialling(up.attempt())) {
             return;
         }
-        connection.reached(up.host(), up.otherAddresses(), now);
+        connection.reached(up.host(), up.otherAddresses(), now, timeoutNanos());
         operations.writable(true);
         int mark = out.frames().beginFrame();
         connectRequest().writeTo(out.frames());
@@ -390,7 +394,7 @@ public final class SessionMachine {
         operations.pauseUserOperations();
         if (operations.isIdle() && !operations.hasUnsent()) {
             closeAndReconnect(ConnectionStateReason.MOVED_BY_CHOICE, "moving to another server", now, out);
-            connection.dial(now, timeoutNanos(), out);
+            dial(now, out);
         }
     }
 
@@ -711,7 +715,7 @@ public final class SessionMachine {
             rebalancer.fire(connection.host(), now, out);
         }
         if (now >= connection.retryAtNanos()) {
-            connection.dial(now, timeoutNanos(), out);
+            dial(now, out);
         }
     }
 }

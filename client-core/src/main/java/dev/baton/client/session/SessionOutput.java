@@ -34,8 +34,10 @@ public sealed interface SessionOutput {
      * Asks the driver to connect to whichever of these hosts responds first, preferring earlier ones. The driver
      * reports the result as a {@code TransportUp} or {@code TransportDown} input for the same attempt. No other
      * connection is open at this point.
+     *
+     * @param tlsPatienceNanos how long a TLS handshake may take before the driver starts another one beside it
      */
-    record Connect(long attempt, List<HostPort> hosts) implements SessionOutput {
+    record Connect(long attempt, List<HostPort> hosts, long tlsPatienceNanos) implements SessionOutput {
         @Override
         public Kind kind() {
             return Kind.CONNECT;

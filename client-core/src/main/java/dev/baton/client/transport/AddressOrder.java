@@ -12,7 +12,7 @@ import java.util.Map;
 final class AddressOrder implements Comparator<InetAddress> {
     private static final int ADDRESSES_MAX = 64;
 
-    /** The number of connections for which an address that the client has abandoned comes last. */
+    /** The number of connections for which an address that is passed over comes last. */
     private static final int TURNS_SKIPPED = 6;
 
     private final Map<InetAddress, Long> lastTurns = new LinkedHashMap<>();
@@ -20,15 +20,19 @@ final class AddressOrder implements Comparator<InetAddress> {
 
     /** Records a connection to an address, which now comes after the others. */
     void reached(InetAddress address) {
-        lastTurns.put(address, ++turn);
+        setLastTurn(address, ++turn);
+    }
+
+    /** Records that the client has left an address or is still waiting for it, usually because it is silent. */
+    void passOver(InetAddress address) {
+        setLastTurn(address, turn + TURNS_SKIPPED);
+    }
+
+    private void setLastTurn(InetAddress address, long lastTurn) {
+        lastTurns.put(address, lastTurn);
         if (lastTurns.size() > ADDRESSES_MAX) {
             lastTurns.remove(lastTurns.keySet().iterator().next());
         }
-    }
-
-    /** Records that the client itself has closed the connection to an address, usually because it was silent. */
-    void abandoned(InetAddress address) {
-        lastTurns.replace(address, turn + TURNS_SKIPPED);
     }
 
     @Override

@@ -50,12 +50,12 @@ final class Connection {
         dialer = new Dialer(setup, new DialResult());
     }
 
-    /** Starts connecting to one of these hosts. */
-    void open(List<HostPort> hosts) {
+    /** Starts connecting to one of these hosts: see {@link Dialer#start}. */
+    void open(List<HostPort> hosts, long tlsPatienceNanos) {
         if (setup.loop().inEventLoop()) {
-            dialer.start(hosts, Handler::new);
+            dialer.start(hosts, tlsPatienceNanos, Handler::new);
         } else {
-            setup.loop().execute(() -> dialer.start(hosts, Handler::new));
+            setup.loop().execute(() -> dialer.start(hosts, tlsPatienceNanos, Handler::new));
         }
     }
 
@@ -89,7 +89,7 @@ final class Connection {
         dialer.stop();
         if (channel != null) {
             if (channel.remoteAddress() instanceof InetSocketAddress server) {
-                setup.order().abandoned(server.getAddress());
+                setup.order().passOver(server.getAddress());
             }
             channel.close();
         }

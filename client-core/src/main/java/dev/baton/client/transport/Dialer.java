@@ -37,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  * fails or is slow to respond. Each name is resolved afresh, and all of its addresses are tried.
  * The first channel to connect (with TLS, to complete the handshake with a valid certificate) wins, and the others are
  * closed. Everything runs on the event loop except DNS lookups, loading keys, and TLS computations.
+ *
+ * <p>TCP connections are cheap, but a TLS handshake costs the server milliseconds, and it is slowest when all clients
+ * reconnect together. So the race pauses during a handshake. It must go on at some point, because the kernel also
+ * accepts connections for a frozen process. The slow handshake then stays in the race, so that no progress is lost.
  */
 final class Dialer {
     private static final SafeLogger LOG = SafeLogger.of(Dialer.class);
@@ -58,6 +62,10 @@ final class Dialer {
     private int active;
     private boolean over;
     private @Nullable Future<?> stagger;
+    private long tlsPatienceNanos;
+
+    /** The channel whose TLS handshake has paused the race. */
+    private @Nullable Channel awaited;
 
     /**
      * The settings that all of a client's attempts share.
@@ -97,9 +105,11 @@ final class Dialer {
     /**
      * Starts connecting. Must be called on the event loop.
      *
+     * @param tlsPatienceNanos how long a TLS handshake may pause the race
      * @param handlers supplies the last handler of each channel's pipeline
      */
-    void start(List<HostPort> hosts, Supplier<ChannelHandler> handlers) {
+    void start(List<HostPort> hosts, long tlsPatienceNanos, Supplier<ChannelHandler> handlers) {
+        this.tlsPatienceNanos = tlsPatienceNanos;
         hosts.forEach(host -> waiting.add(new Candidate(host, null, null, false)));
         next(handlers);
     }
@@ -116,7 +126,7 @@ final class Dialer {
     }
 
     private void next(Supplier<ChannelHandler> handlers) {
-        if (over) {
+        if (over || awaited != null) {
             return;
         }
         Candidate candidate = waiting.poll();
@@ -133,14 +143,20 @@ final class Dialer {
         } else {
             connect(candidate, candidate.address(), handlers);
         }
+        if (awaited == null) {
+            resumeAfter(TimeUnit.MILLISECONDS.toNanos(active < QUICK_STARTS ? STAGGER_MILLIS : RETRY_MILLIS), handlers);
+        }
+    }
+
+    private void resumeAfter(long delayNanos, Supplier<ChannelHandler> handlers) {
         if (stagger != null) {
             stagger.cancel(false);
         }
-        long delay = active < QUICK_STARTS ? STAGGER_MILLIS : RETRY_MILLIS;
-        stagger = setup.loop().schedule(() -> startNextAttempt(handlers), delay, TimeUnit.MILLISECONDS);
+        stagger = setup.loop().schedule(() -> resume(handlers), delayNanos, TimeUnit.NANOSECONDS);
     }
 
-    private void startNextAttempt(Supplier<ChannelHandler> handlers) {
+    private void resume(Supplier<ChannelHandler> handlers) {
+        awaited = null;
         if (!waiting.isEmpty()) {
             next(handlers);
         }
@@ -234,8 +250,13 @@ final class Dialer {
                 retryLater(candidate, handlers);
             } else if (engine == null) {
                 won(channel, candidate);
-            } else {
+            } else if (awaited == null) {
                 startTls(channel, candidate, engine, handlers);
+            } else if (running.remove(channel)) {
+                // Another server has accepted first. This one is next in line, and needs no idle connection until then.
+                channel.close();
+                active--;
+                waiting.addFirst(candidate);
             }
         });
     }
@@ -263,6 +284,10 @@ final class Dialer {
                 failed(channel, candidate.host(), "TLS: " + rootMessage(handshake.cause()), handlers);
             }
         });
+        // Unless this handshake wins, the server may be frozen, and must not come first in the next race again.
+        setup.order().passOver(Objects.requireNonNull(candidate.address()));
+        awaited = channel;
+        resumeAfter(tlsPatienceNanos, handlers);
         channel.pipeline().addFirst(tls);
     }
 
@@ -277,6 +302,9 @@ final class Dialer {
     private void failed(Channel channel, HostPort host, String why, Supplier<ChannelHandler> handlers) {
         if (running.remove(channel)) {
             channel.close();
+            if (channel == awaited) {
+                awaited = null;
+            }
             lost(host, why, handlers);
         }
     }

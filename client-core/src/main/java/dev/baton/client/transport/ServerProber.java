@@ -40,7 +40,7 @@ final class ServerProber {
                 prober.end();
             }
         });
-        dialer.start(List.of(host), () -> prober.new Handler());
+        dialer.start(List.of(host), TimeUnit.MILLISECONDS.toNanos(LIMIT_MILLIS) / 2, () -> prober.new Handler());
         setup.loop()
                 .schedule(
                         () -> {

@@ -576,7 +576,7 @@ public final class SessionDriver {
         timeline.add("attempt " + connect.attempt() + ": connecting to " + connect.hosts());
         Connection next = new Connection(connect.attempt(), config.session().maxFrameBytes(), dialing, connectionOwner);
         connection = next;
-        next.open(connect.hosts());
+        next.open(connect.hosts(), connect.tlsPatienceNanos());
         blockingTasks.refreshHosts();
     }
 

@@ -8,6 +8,7 @@ import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateReason;
 import dev.baton.wire.session.ConnectResponse;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -131,6 +132,77 @@ class SilentHandshakeTest {
         for (String host : new String[] {"a", "b", "c"}) {
             assertThat(rig.log).filteredOn(("connect " + host)::equals).hasSizeGreaterThan(5);
         }
+    }
+
+    @Test
+    void aServerThatWasSlowToConnectHasTimeLeftToAnswer() {
+        MachineRig rig = new MachineRig("a", "b", "c");
+        rig.start();
+        rig.pass(2_900);
+        connect(rig, Map.of("a", 2_000 * MILLI));
+        assertThat(rig.log).containsExactly("connect a", "state CONNECTED");
+    }
+
+    @Test
+    void patienceWithTlsGrowsWhileConnectingIsSlowAndThenReturnsToNormal() {
+        MachineRig rig = new MachineRig("a", "b", "c");
+        rig.start();
+        assertThat(tlsPatienceMillis(rig)).isBetween(1_500L, 3_000L);
+
+        rig.pass(3_000); // the attempt times out
+        rig.toNextDeadline();
+        assertThat(tlsPatienceMillis(rig)).isBetween(3_000L, 6_000L);
+
+        connect(rig, Map.of());
+        rig.down("cut");
+        rig.awaitDial();
+        assertThat(tlsPatienceMillis(rig)).isBetween(1_500L, 3_000L);
+    }
+
+    @Test
+    void theClientsOfAFleetDoNotLosePatienceTogether() {
+        assertThat(LongStream.range(0, 100).map(seed -> {
+                    var rig = new MachineRig(
+                            MachineRig.config(MachineRig.config("a", "b").hosts(), false, false, Long.MAX_VALUE, seed));
+                    rig.start();
+                    return tlsPatienceMillis(rig);
+                }))
+                .anyMatch(millis -> millis < 1_800)
+                .anyMatch(millis -> millis > 2_700);
+    }
+
+    @Test
+    void aHolderGetsPastAFrozenTlsServerWithinItsLease() {
+        MachineRig rig = MachineRig.connected("a", "b", "c");
+        for (int i = 0; i < 12; i++) { // leaves 3 s of the lease
+            rig.pass(500);
+            if (rig.machine.isPingOutstanding()) {
+                rig.pong(1);
+            }
+        }
+        rig.step(new SessionInput.RenewLease());
+        rig.down("cut");
+        long leaseMillis = (rig.machine.leaseExpiryNanos() - rig.now) / MILLI;
+        assertThat(tlsPatienceMillis(rig)).isLessThanOrEqualTo(leaseMillis / 3);
+    }
+
+    /** During an election, the other servers turn the client away, and it soon comes round to the frozen one again. */
+    @Test
+    void aServerThatWasOvertakenComesLast() {
+        MachineRig rig = new MachineRig("a", "b", "c");
+        rig.start();
+        rig.pass(tlsPatienceMillis(rig) + 1);
+        rig.racer = 1;
+        rig.up();
+        rig.down("not serving");
+        rig.racer = 0;
+        rig.up();
+        rig.down("not serving");
+        assertThat(rig.log).containsExactly("connect a", "connect c", "connect b");
+    }
+
+    private static long tlsPatienceMillis(MachineRig rig) {
+        return rig.dials.get(rig.dials.size() - 1).tlsPatienceNanos() / MILLI;
     }
 
     /**

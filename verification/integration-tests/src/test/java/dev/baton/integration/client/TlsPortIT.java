@@ -17,13 +17,18 @@ import dev.baton.data.Perms;
 import dev.baton.integration.harness.KeyStores;
 import dev.baton.integration.harness.Terminal;
 import dev.baton.integration.harness.TlsSocket;
+import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.lock.Mutex;
 import dev.baton.server.BatonServer;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.testing.EmbeddedEnsemble;
+import dev.baton.testing.FaultProxy;
 import dev.baton.testing.TestMember;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -140,6 +145,34 @@ class TlsPortIT {
     private static String subjectShownBy(BatonServer asked) throws IOException {
         try (TlsSocket socket = TlsSocket.connect(asked.secureClientPort())) {
             return socket.serverSubject();
+        }
+    }
+
+    /** The kernel completes the TCP handshake for a socket that nobody accepts, as it does for a frozen process. */
+    @Test
+    void aHolderAndAWaiterSurviveAFrozenServerThatIsFirstInTheirList() throws Exception {
+        try (var frozen = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+                FaultProxy live = FaultProxy.to(shared.connectString())) {
+            ClientOptions options = ClientOptions.of("127.0.0.1:" + frozen.getLocalPort() + "," + live.connectString())
+                    .withShuffledServers(false)
+                    .withTls(noKey());
+            try (BatonClient holder = BatonClient.connect(options);
+                    BatonClient waiter = BatonClient.connect(options)) {
+                LockHandle held = Mutex.on(holder, "/frozen").acquire(LONG);
+                CompletableFuture<LockHandle> next = Mutex.on(waiter, "/frozen").acquireAsync(LONG);
+                await().atMost(LONG)
+                        .until(() -> holder.getChildren("/frozen").names().size() == 2);
+
+                live.cut();
+
+                await().atMost(LONG).until(() -> {
+                    assertThat(held.isHeld()).isTrue();
+                    return live.acceptedCount() >= 4 && holder.state().isConnected();
+                });
+                assertThat(next).isNotDone();
+                held.close();
+                next.join().close();
+            }
         }
     }
 
