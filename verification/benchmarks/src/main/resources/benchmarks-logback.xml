@@ -14,6 +14,9 @@
   <logger name="org.apache.curator.framework.imps.CuratorFrameworkImpl" level="OFF"/>
   <!-- Apache's client logs a stack trace for each attempt to reach a restarting server. -->
   <logger name="org.apache.zookeeper.ClientCnxn" level="ERROR"/>
+  <logger name="org.apache.zookeeper.ClientCnxnSocketNetty" level="OFF"/>
+  <!-- It also warns, for each connection, that it has no key of its own. -->
+  <logger name="org.apache.zookeeper.common.ClientX509Util" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

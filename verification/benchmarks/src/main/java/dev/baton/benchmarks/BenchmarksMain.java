@@ -2,6 +2,7 @@ package dev.baton.benchmarks;
 
 import dev.baton.benchmarks.compare.CompareCommand;
 import dev.baton.benchmarks.recipes.RecipesCommand;
+import dev.baton.benchmarks.restarts.FleetCommand;
 import dev.baton.benchmarks.restarts.RestartsCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -11,7 +12,7 @@ import picocli.CommandLine.Command;
         name = "benchmarks",
         mixinStandardHelpOptions = true,
         description = "Measures Baton against Apache ZooKeeper.",
-        subcommands = {CompareCommand.class, RecipesCommand.class, RestartsCommand.class})
+        subcommands = {CompareCommand.class, RecipesCommand.class, RestartsCommand.class, FleetCommand.class})
 public final class BenchmarksMain {
     private BenchmarksMain() {}
 

@@ -2,6 +2,7 @@ package dev.baton.benchmarks.restarts;
 
 import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.recipes.DistributedLease;
 import dev.baton.recipes.LockLostException;
@@ -28,7 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** The application with Baton's recipes and default options. It never retries a call. */
+/** The application with Baton's recipes. It never retries a call. */
 final class BatonApplication implements Application {
     private final Ledger ledger;
     private final BatonClient client;
@@ -43,9 +44,9 @@ final class BatonApplication implements Application {
     /** The fencing tokens of the failed runs that have been reported. */
     private final Set<Long> failedRuns = new HashSet<>();
 
-    BatonApplication(String servers, String name, Ledger ledger) {
+    BatonApplication(ClientOptions options, String name, Ledger ledger) {
         this.ledger = ledger;
-        client = BatonClient.connect(servers);
+        client = BatonClient.connect(options);
         queue = WorkQueue.on(client, "/queue", DataCodec.utf8());
         consumer = queue.consume(item -> {
             if (!item.isHeld()) {
@@ -77,8 +78,8 @@ final class BatonApplication implements Application {
     }
 
     /** Starts a client with a long lock task, leader task and job. Each starts again after an interruption. */
-    static AutoCloseable startLongTasks(String servers, String root, Ledger ledger) {
-        BatonClient client = BatonClient.connect(servers);
+    static AutoCloseable startLongTasks(ClientOptions options, String root, Ledger ledger) {
+        BatonClient client = BatonClient.connect(options);
         LeaderLatch.on(client, root + "/election").runWhileLeader(leadership -> ledger.runLongTask());
         DistributedScheduler.on(client, root + "/jobs", "tasks")
                 .schedule("long", JOB_PERIOD, run -> ledger.runLongTask());

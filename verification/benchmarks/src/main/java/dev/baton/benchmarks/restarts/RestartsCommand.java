@@ -4,6 +4,7 @@ import dev.baton.benchmarks.load.Frames;
 import dev.baton.benchmarks.server.EnsembleProcesses;
 import dev.baton.benchmarks.server.ServerKind;
 import dev.baton.benchmarks.server.ServerOptions;
+import dev.baton.client.ClientOptions;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,15 +50,16 @@ public final class RestartsCommand implements Callable<Integer> {
             this.label = label;
         }
 
-        Application start(String servers, String name, Ledger ledger) throws Exception {
+        Application start(String servers, Duration session, String name, Ledger ledger) throws Exception {
             return this == BATON
-                    ? new BatonApplication(servers, name, ledger)
+                    ? new BatonApplication(ClientOptions.of(servers).withSessionTimeout(session), name, ledger)
                     : new CuratorApplication(servers, name, ledger, policy());
         }
 
-        AutoCloseable startLongTasks(String servers, String root, Ledger ledger) {
+        AutoCloseable startLongTasks(String servers, Duration session, String root, Ledger ledger) {
             return this == BATON
-                    ? BatonApplication.startLongTasks(servers, root, ledger)
+                    ? BatonApplication.startLongTasks(
+                            ClientOptions.of(servers).withSessionTimeout(session), root, ledger)
                     : CuratorApplication.startLongTasks(servers, root, ledger, policy());
         }
 
@@ -66,8 +68,8 @@ public final class RestartsCommand implements Callable<Integer> {
         }
 
         /** Returns five seconds more than the session timeout. Curator asks for 60 s, and the servers grant 40 s. */
-        Duration downtime() {
-            return Duration.ofSeconds(this == BATON ? 25 : 45);
+        Duration downtime(Duration session) {
+            return this == BATON ? session.plusSeconds(5) : Duration.ofSeconds(45);
         }
     }
 
@@ -82,6 +84,12 @@ public final class RestartsCommand implements Callable<Integer> {
             description = "Let members die silently instead, for longer than a session timeout: followers and, on"
                     + " Baton's server, the leader at every third event. Needs ss and permission to run nft.")
     boolean silent;
+
+    @Option(
+            names = "--session",
+            defaultValue = "20",
+            description = "Session timeout of Baton's clients, in seconds (default: ${DEFAULT-VALUE}).")
+    int sessionSeconds;
 
     @Option(names = "--servers", split = ",", defaultValue = "baton,apache", description = "Default: ${DEFAULT-VALUE}.")
     List<String> servers = List.of();
@@ -114,6 +122,7 @@ public final class RestartsCommand implements Callable<Integer> {
 
     /** Runs one library on a new ensemble, and returns whether the application noticed nothing. */
     private boolean run(ServerKind server, Library library, ServerOptions options) throws Exception {
+        Duration session = Duration.ofSeconds(sessionSeconds);
         try (var ensemble = EnsembleProcesses.withDefaults(server, options, MEMBERS);
                 var ledger = new Ledger()) {
             ensemble.awaitServing(Frames.getData("/"));
@@ -123,19 +132,19 @@ public final class RestartsCommand implements Callable<Integer> {
             String addresses = IntStream.range(sparesLeader ? 1 : 0, MEMBERS)
                     .mapToObj(lane -> "127.0.0.1:" + ensemble.port(lane))
                     .collect(Collectors.joining(","));
-            try (Application first = library.start(addresses, "first", ledger);
-                    Application second = library.start(addresses, "second", ledger)) {
+            try (Application first = library.start(addresses, session, "first", ledger);
+                    Application second = library.start(addresses, session, "second", ledger)) {
                 var run = new RestartRun(ensemble, ledger, List.of(first, second));
                 if (silent) {
                     // The long tasks get their own clients, because an idle client has the shortest lease.
-                    AutoCloseable third = library.startLongTasks(addresses, "/third", ledger);
-                    AutoCloseable fourth = library.startLongTasks(addresses, "/fourth", ledger);
+                    AutoCloseable third = library.startLongTasks(addresses, session, "/third", ledger);
+                    AutoCloseable fourth = library.startLongTasks(addresses, session, "/fourth", ledger);
                     try (third;
                             fourth) {
                         run.runDeaths(
                                 events,
                                 !sparesLeader,
-                                library.downtime(),
+                                library.downtime(session),
                                 spec.commandLine().getOut());
                     }
                 } else {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,11 +68,20 @@ public final class EnsembleProcesses implements Deployment {
 
     /** Starts the members with the timeouts of the sample configuration, and no other settings. */
     public static EnsembleProcesses withDefaults(ServerKind kind, ServerOptions options, int size) throws IOException {
+        return withDefaults(kind, options, size, id -> List.of());
+    }
+
+    /** Starts the members with the timeouts of the sample configuration, and with further lines for each id. */
+    public static EnsembleProcesses withDefaults(
+            ServerKind kind, ServerOptions options, int size, IntFunction<List<String>> settings) throws IOException {
         var lines = new ArrayList<>(DEFAULT_LIMITS);
         for (int id = 1; id <= size; id++) {
             lines.add("server.%d=127.0.0.1:%d:%d".formatted(id, Ports.free(), Ports.free()));
         }
-        var ensemble = new EnsembleProcesses(kind, id -> lines, null);
+        var ensemble = new EnsembleProcesses(
+                kind,
+                id -> Stream.concat(lines.stream(), settings.apply(id).stream()).toList(),
+                null);
         ensemble.growTo(size, options);
         return ensemble;
     }
