@@ -81,7 +81,7 @@ public final class OptionTable {
     public static final ServerOption<Integer> LEADER_TIMEOUT = row(
             "leaderTimeout",
             OptionType.exactInts(100, Integer.MAX_VALUE, "ms"),
-            1_500,
+            2_000,
             "Ensembles: how long a voter waits for a silent Baton leader before it elects another one; at most syncLimit."
                     + " A longer pause of the leader causes an election. Use the same value on all members.");
 

@@ -102,10 +102,14 @@ public record ZabConfig(
      */
     public record Timing(long tickNanos, int initLimitTicks, int syncLimitTicks, long leaderTimeoutNanos) {}
 
-    private static final long LEADER_TIMEOUT_NANOS = 1_500_000_000;
+    /**
+     * The default outlasts one second of packet loss. TCP doubles its retransmission timeout (RFC 6298), so Linux
+     * delivers the first lost ping up to 1.7 s late, and the silence began one ping interval before that.
+     */
+    private static final long LEADER_TIMEOUT_NANOS = 2_000_000_000;
 
     /** The minimum number of pings within the leader timeout. */
-    private static final int PINGS_MIN = 6;
+    private static final int PINGS_MIN = 10;
 
     /** The delay between attempts to connect to the leader. */
     static final long CONNECT_RETRY_NANOS = 100_000_000;

@@ -42,28 +42,29 @@ class FailoverTest {
     }
 
     @Test
-    void eachSilentLeaderIsReplacedWithinTwoSecondsAndLogsItsPause() {
+    void eachSilentLeaderIsReplacedSoonAfterLeaderTimeoutAndLogsItsPause() {
         start();
         for (int i = 0; i < 4; i++) {
             SimServer leader = ensemble.leader();
             leader.pause(3 * SECOND);
 
-            assertThat(nanosUntilReplaced(leader)).isLessThan(2 * SECOND);
+            assertThat(nanosUntilReplaced(leader)).isLessThan(2_500 * MILLI);
 
-            ensemble.run(5 * SECOND);
+            ensemble.run(7 * SECOND);
             assertThat(ensemble.events(leader, "ensembleProblem[WARN, this leader was paused"))
                     .last()
                     .asString()
-                    .contains("leaderTimeout=1500");
+                    .contains("leaderTimeout=2000");
         }
     }
 
+    /** The short pause is as long as TCP's backoff makes one second of packet loss. */
     @Test
     void aShortPauseOfTheLeaderOrALongOneOfTheWholeMachineCausesNoElection() {
         SimServer leader = start();
         long epoch = leader.stats().epoch();
         for (int i = 0; i < 10; i++) {
-            leader.pause(1_200 * MILLI);
+            leader.pause(1_750 * MILLI);
             ensemble.run(2_030 * MILLI);
             // The followers wake first, and find nothing in their sockets.
             ensemble.servers().forEach(member -> member.pause(4 * SECOND + (member == leader ? 200 * MILLI : 0)));
@@ -169,7 +170,7 @@ class FailoverTest {
         SimServer second = ensemble.leader();
         ensemble.isolate(second);
 
-        assertThat(nanosUntilReplaced(second)).isLessThan(1_700 * MILLI);
+        assertThat(nanosUntilReplaced(second)).isLessThan(2_200 * MILLI);
     }
 
     @Test
