@@ -347,7 +347,7 @@ final class OperationQueue {
         }
         // Reject only user requests for their size. If an internal request were dropped, nobody would notice, and the
         // session would continue without its watches or credentials.
-        if (!operation.isInternal() && (size > maxFrameBytes || features.isTooLarge(size))) {
+        if (!operation.isInternal() && (size > maxFrameBytes || features.isTooLarge(size, nowNanos))) {
             frames.truncate(mark);
             receipts.release(operation, /* written= */ false);
             fail(

@@ -11,13 +11,18 @@ import java.util.Set;
  *
  * <p>A server replies to an unknown operation with {@code UNIMPLEMENTED} before it closes the connection. It sends no
  * reply to a request that exceeds its {@code jute.maxbuffer}, so a size counts as too large only after
- * {@value #CLOSES_MAX} closed connections in a row.
+ * {@value #CLOSES_MAX} closed connections in a row. That is only a guess, so it expires.
  */
 final class ServerFeatures {
     static final int CLOSES_MAX = 3;
 
     /** The request size that every server is assumed to accept. */
     static final int ACCEPTED_BYTES_MIN = 64 * 1024;
+
+    /** How long a size counts as too large at first. Each confirmation doubles this, since it costs a connection. */
+    private static final long REJECTION_NANOS_MIN = 10_000_000_000L;
+
+    private static final int REJECTION_DOUBLINGS_MAX = 5;
 
     private final Set<OpCode> missing = EnumSet.noneOf(OpCode.class);
 
@@ -32,8 +37,10 @@ final class ServerFeatures {
      */
     private int largeCloses;
 
-    /** The size from which requests are failed without being sent, because the server is known to reject them. */
+    /** The size from which requests are failed without being sent, because the server seems to reject them. */
     private long rejectedBytes = Long.MAX_VALUE;
+
+    private long rejectedUntilNanos;
 
     /** Describes an operation for an error message, including what a server needs to support it. */
     private static String nameOf(OpCode op) {
@@ -59,8 +66,8 @@ final class ServerFeatures {
                 "persistent watches; if it sets zookeeper.watchManagerName to WatchManagerOptimized, remove that setting");
     }
 
-    boolean isTooLarge(long requestBytes) {
-        return requestBytes >= rejectedBytes;
+    boolean isTooLarge(long requestBytes, long nowNanos) {
+        return requestBytes >= rejectedBytes && nowNanos < rejectedUntilNanos;
     }
 
     /** Records the size of a request that the server has answered. */
@@ -109,7 +116,7 @@ final class ServerFeatures {
      *
      * @param inFlight the unanswered requests if the server closed the connection; empty if the client did
      */
-    void disconnected(Iterable<Operation> inFlight, SessionOutbox out) {
+    void disconnected(Iterable<Operation> inFlight, long nowNanos, SessionOutbox out) {
         if (closeExpected) {
             closeExpected = false;
             return;
@@ -119,7 +126,7 @@ final class ServerFeatures {
             largest = Math.max(largest, operation.sentBytes);
         }
         if (largest > acceptedBytes) {
-            closedDuringLargeRequest(largest, out);
+            closedDuringLargeRequest(largest, nowNanos, out);
         } else {
             // No request explains this disconnection, so the server may have been restarted with a new version or
             // configuration.
@@ -129,10 +136,11 @@ final class ServerFeatures {
         }
     }
 
-    private void closedDuringLargeRequest(long requestBytes, SessionOutbox out) {
+    private void closedDuringLargeRequest(long requestBytes, long nowNanos, SessionOutbox out) {
         largeCloses++;
         if (largeCloses >= CLOSES_MAX) {
             rejectedBytes = requestBytes;
+            rejectedUntilNanos = nowNanos + (REJECTION_NANOS_MIN << Math.min(largeCloses - CLOSES_MAX, REJECTION_DOUBLINGS_MAX));
             out.add(SessionOutput.Trace.warn("the server keeps closing the connection on requests of " + requestBytes
                     + " bytes; its jute.maxbuffer is probably lower than the client's maxFrameBytes"));
         }

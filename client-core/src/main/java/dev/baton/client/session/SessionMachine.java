@@ -544,7 +544,7 @@ public final class SessionMachine {
         if (wasUp) {
             // A request in flight can have caused the disconnection only if the server closed the connection. Record
             // this before calling connectionLost(), which clears the requests in flight.
-            features.disconnected(closedBy == ClosedBy.PEER ? operations.inFlight() : List.of(), out);
+            features.disconnected(closedBy == ClosedBy.PEER ? operations.inFlight() : List.of(), now, out);
         }
         dropConnection();
         if (closing) {

@@ -145,6 +145,33 @@ class ServerFeaturesTest {
         assertThat(write(200_000).isOpen()).isTrue();
     }
 
+    private void idle(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            int pings = rig.pings;
+            rig.pass(1_000);
+            if (rig.pings > pings) {
+                rig.pong(5);
+            }
+        }
+    }
+
+    @Test
+    void theGuessThatASizeIsTooLargeExpiresLaterEachTime() {
+        for (int i = 0; i < ServerFeatures.CLOSES_MAX; i++) {
+            write(200_000);
+            serverCloses();
+        }
+        idle(11);
+        assertThat(write(200_000).isOpen()).isTrue();
+
+        serverCloses();
+        idle(11);
+        write(200_000).error(RequestTooLargeException.class);
+
+        idle(10);
+        assertThat(write(200_000).isOpen()).isTrue();
+    }
+
     @Test
     void aSizeThatAServerHasAcceptedIsNotBlamedForLostConnections() {
         write(200_000);
