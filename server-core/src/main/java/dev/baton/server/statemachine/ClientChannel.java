@@ -38,6 +38,9 @@ public class ClientChannel {
     /** The last time at which {@link ReplyMemory} saw that the client was reading its replies. */
     long progressNanos;
 
+    /** The value of {@link #partlySentBytes} when {@link ReplyMemory} last checked. */
+    long partlySentBytesSeen;
+
     /** @param id an ID for logging, unique among the server's channels */
     public ClientChannel(long id, RemoteClient peer) {
         this.id = id;
@@ -81,6 +84,14 @@ public class ClientChannel {
      */
     public long outboundBytes() {
         return out.size();
+    }
+
+    /**
+     * Returns the part of {@link #outboundBytes()} that has been sent, but stays in memory until the rest of its buffer
+     * has been sent too.
+     */
+    protected long partlySentBytes() {
+        return 0;
     }
 
     /**

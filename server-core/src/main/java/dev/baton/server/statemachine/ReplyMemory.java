@@ -214,7 +214,10 @@ final class ReplyMemory {
         if (free && before == 0) {
             return false;
         }
-        boolean progress = waiting - added < before;
+        // On a slow link, one buffer takes longer than a client may go without progress.
+        long partlySent = channel.partlySentBytes();
+        boolean progress = waiting - added < before || partlySent > channel.partlySentBytesSeen;
+        channel.partlySentBytesSeen = partlySent;
         if (progress || before == 0) {
             channel.progressNanos = context.nowNanos;
         }

@@ -118,6 +118,21 @@ class ReplyMemoryTest {
     }
 
     @Test
+    void aSlowReaderIsNotDisconnectedInTheMiddleOfABuffer() {
+        clientsThatSend(6, GET);
+        client.send(GET);
+
+        for (int i = 0; i < 10; i++) {
+            server.partlySentBytes += DATA / 20;
+            server.run(TICK_MILLIS / 4);
+        }
+        assertThat(server.closes).isEmpty();
+
+        server.run(TICK_MILLIS);
+        assertThat(server.closes).extracting(ClientClose::reason).containsExactly(CloseReason.OUTBOUND_OVERFLOW);
+    }
+
+    @Test
     void aConnectionThatIsClosingStillCounts() {
         TestClient closing = clientsThatSend(1, reads(20)).get(0);
         server.step(s -> s.expire(closing.id()));

@@ -31,6 +31,10 @@ final class TestServer {
     final List<ClientClose> closes = new ArrayList<>();
     final List<ClientChannel> pauses = new ArrayList<>();
     final List<ClientChannel> resumes = new ArrayList<>();
+
+    /** How much of its first buffer each channel has sent. */
+    long partlySentBytes;
+
     final RecordedEvents events = new RecordedEvents();
 
     /** The snapshot operations, without their body bytes. */
@@ -74,7 +78,12 @@ final class TestServer {
 
     ClientChannel openLane(byte[] address) {
         ClientChannel channel =
-                new ClientChannel(++laneCount, new RemoteClient(IpAddress.of(address), 40_000 + laneCount, List.of()));
+                new ClientChannel(++laneCount, new RemoteClient(IpAddress.of(address), 40_000 + laneCount, List.of())) {
+@Override
+protected long partlySentBytes() {
+return partlySentBytes;
+}
+};
         step(s -> s.opened(channel));
         return channel;
     }

@@ -82,9 +82,15 @@ final class SocketClientChannel extends LoopClientChannel {
         return inChannel == null ? 0 : inChannel.totalPendingWriteBytes();
     }
 
+    @Override
+    protected long partlySentBytes() {
+        ChannelOutboundBuffer inChannel = channel.unsafe().outboundBuffer();
+        return inChannel == null ? 0 : inChannel.currentProgress();
+    }
+
     /** Returns a counter that increases whenever the socket accepts bytes, for detecting a stalled client. */
     long progress() {
-        return bytesToChannel - bytesInChannel();
+        return bytesToChannel - bytesInChannel() + partlySentBytes();
     }
 
     @Override

@@ -52,6 +52,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +77,9 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
     /** The timeout for sending the whole response. */
     private static final long ANSWER_SECONDS_MAX = 60;
 
+    /** The slowest transfer, 25 kB/s, that keeps extending these timeouts. */
+    private static final long BYTES_PER_MILLI_MIN = 25;
+
     /** Headers added by proxies. A request forwarded by a local proxy does not count as local. */
     private static final List<String> PROXY_HEADERS =
             List.of("forwarded", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip", "via");
@@ -96,6 +100,12 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
     private final boolean metricsOnly;
     private boolean answering;
     private @Nullable Future<?> timer;
+
+    /** Returns the size of the response, or as much of a file as has been sent. */
+    private LongSupplier answerBytes = () -> 0;
+
+    /** The bytes for which the timeout has already been extended. */
+    private long creditedBytes;
 
     /** @param metricsOnly whether this port serves only metrics and health checks */
     AdminHttpHandler(AdminHttpServer server, boolean metricsOnly) {
@@ -165,7 +175,20 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         if (timer != null) {
             timer.cancel(false);
         }
-        timer = ctx.executor().schedule(() -> ctx.close(), seconds, TimeUnit.SECONDS);
+        timer = ctx.executor().schedule(() -> closeUnlessTransferring(ctx), seconds, TimeUnit.SECONDS);
+    }
+
+    /** Gives a large transfer the time that it needs on a slow link, where a retry would be no faster. */
+    private void closeUnlessTransferring(ChannelHandlerContext ctx) {
+        UploadHandler upload = ctx.pipeline().get(UploadHandler.class);
+        long bytes = answerBytes.getAsLong() + (upload == null ? 0 : upload.copiedBytes());
+        long earnedMillis = (bytes - creditedBytes) / BYTES_PER_MILLI_MIN;
+        creditedBytes = bytes;
+        if (earnedMillis > 0) {
+            timer = ctx.executor().schedule(() -> closeUnlessTransferring(ctx), earnedMillis, TimeUnit.MILLISECONDS);
+        } else {
+            ctx.close();
+        }
     }
 
     @Override
@@ -467,7 +490,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         });
     }
 
-    private static void send(ChannelHandlerContext ctx, Answer answer, boolean headOnly) {
+    private void send(ChannelHandlerContext ctx, Answer answer, boolean headOnly) {
         if (answer.file() != null && !headOnly) {
             sendFile(ctx, answer, answer.file());
             return;
@@ -476,7 +499,9 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                 HttpVersion.HTTP_1_1,
                 answer.status(),
                 headOnly ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(answer.body()));
-        setHeaders(response, answer, answer.body().length);
+        int length = answer.body().length;
+        answerBytes = () -> length;
+        setHeaders(response, answer, length);
         ctx.writeAndFlush(response).addListener(sent -> close(ctx));
     }
 
@@ -489,7 +514,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         }
     }
 
-    private static void sendFile(ChannelHandlerContext ctx, Answer answer, Path file) {
+    private void sendFile(ChannelHandlerContext ctx, Answer answer, Path file) {
         ChunkedNioFile chunks;
         try {
             chunks = new ChunkedNioFile(FileChannel.open(file, StandardOpenOption.READ), CHUNK_BYTES);
@@ -498,6 +523,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
             return;
         }
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, answer.status());
+        answerBytes = chunks::progress;
         setHeaders(response, answer, chunks.endOffset());
         ctx.pipeline().addBefore(ctx.name(), null, new ChunkedWriteHandler());
         ctx.write(response);
@@ -517,7 +543,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
     }
 
     /** Responds to a request that failed because of an internal error. */
-    private static void report(ChannelHandlerContext ctx, Throwable failure) {
+    private void report(ChannelHandlerContext ctx, Throwable failure) {
         Throwable cause = unwrapped(failure);
         LOG.error("HTTP request failed client={}", ctx.channel().remoteAddress(), cause);
         ServerEventLoop.report(ctx, cause);

@@ -80,6 +80,11 @@ final class UploadHandler extends ChannelInboundHandlerAdapter implements Reques
         return uploading;
     }
 
+    /** Returns how much of the body has been passed to the command. */
+    long copiedBytes() {
+        return copiedBytes;
+    }
+
     private boolean isUpload(HttpRequest request) {
         String path = request.uri().split("[?]", 2)[0];
         AdminCommand<?> command =
