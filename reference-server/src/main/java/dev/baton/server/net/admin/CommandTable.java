@@ -89,7 +89,7 @@ public final class CommandTable {
             AdminCommand.of("locks", ZNODES, ZnodeCommands::participants, ZnodeCommands::locksJson),
             AdminCommand.of("znode", ZNODES, ZnodeCommands::znode, ZnodeCommands::json),
             AdminCommand.ofFuture("history", ZNODES, HistoryCommands::history, HistoryCommands::answer),
-            AdminCommand.ofFuture("backups", DETAILS, c -> c.info().storedData().backups(), BackupList::answer),
+            AdminCommand.ofFuture("backups", DETAILS, c -> c.info().storedData().backups(c), BackupList::answer),
             AdminCommand.ofFuture("expire_session", CHANGE, SessionEnds::expire, CommandAnswer::of),
             AdminCommand.of("log_level", CHANGE, LogLevels::change, json -> json),
             AdminCommand.ofFuture("move_leader", CHANGE, LeaderMoves::move, LeaderMoves::answer),

@@ -50,7 +50,7 @@ final class HistoryCommands {
         }
         boolean sessions = context.hasRootPermissions(Perms.ALL);
         StoredData stored = context.info().storedData();
-        return stored.history(path, tree.lastZxid())
+        return stored.history(context, path, tree.lastZxid())
                 .thenApply(history -> new Past(path, stored, visiblePart(context, path, history), sessions));
     }
 

@@ -61,20 +61,20 @@ public final class StoredData {
     }
 
     /** Reads the history of a znode up to a transaction. */
-    CompletableFuture<ZnodeHistory> history(String path, long upTo) {
-        return read(() -> {
+    CompletableFuture<ZnodeHistory> history(AdminContext context, String path, long upTo) {
+        return read(context, () -> {
             try (History history = History.open(dataDir, logDir)) {
                 return ZnodeHistory.read(history, path, upTo);
             }
         });
     }
 
-    CompletableFuture<Backups> backups() {
+    CompletableFuture<Backups> backups(AdminContext context) {
         Path directory = backupDir;
         if (directory == null) {
             return CompletableFuture.completedFuture(new Backups(null, List.of(), List.of()));
         }
-        return read(() -> {
+        return read(context, () -> {
             if (!Files.isDirectory(directory)) {
                 throw AdminException.failed("There is no directory " + directory + ". Create it, or change the option"
                         + " admin.backupDir.");
@@ -84,10 +84,14 @@ public final class StoredData {
         });
     }
 
-    private <T> CompletableFuture<T> read(Callable<T> work) {
+    /** Queues a read, which is skipped if the operator has left when its turn comes. */
+    private <T> CompletableFuture<T> read(AdminContext context, Callable<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
         try {
-            reader.execute(() -> complete(result, work));
+            reader.execute(() -> complete(result, () -> {
+ context.requireWaiting();
+ return work.call();
+}));
         } catch (RejectedExecutionException e) {
             result.completeExceptionally(AdminException.tooMany(
                     "The server is reading its files for " + WAITING_MAX + " other requests. Try again later."));

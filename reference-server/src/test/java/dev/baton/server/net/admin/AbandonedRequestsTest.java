@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a command changes nothing once its sender has stopped waiting for the response. */
 class AbandonedRequestsTest {
@@ -135,6 +136,15 @@ class AbandonedRequestsTest {
         checked.accept(OptionalLong.of(1L << 32));
         runEventLoop();
         assertThat(server.out().storageOps()).isEmpty();
+    }
+
+    @Test
+    void noFileIsReadAfterTheClientHasLeft(@TempDir Path dir) {
+        StoredData stored = new StoredData(dir, dir, dir.toString(), Runnable::run, Thread::new);
+        AdminContext context = new AdminContext(view, info, FileFacts.NONE, new AdminRequest(Map.of(), Operator.UNKNOWN, null, () -> false));
+
+        assertThat(stored.backups(context).handle((backups, failure) -> failure).join()).hasMessageContaining("closed its connection");
+        assertThat(stored.history(context, "/", 0).handle((history, failure) -> failure).join()).hasMessageContaining("closed its connection");
     }
 
     /** Checking the snapshot on disk can take longer than the client waits. */
