@@ -62,7 +62,7 @@ class LimitsPageTest {
             case LARGE_REQUESTS ->
                 List.of(
                         "large requests, normally from 64 KiB",
-                        "Further large requests wait, and client addresses take turns. If none gets its turn for 2 s, the server closes the connections that have not completed theirs.");
+                        "Further large requests wait, and client addresses take turns. If none gets its turn, the server closes the connections whose uploads fall 4 s behind a rate of 25 kB/s.");
             case SESSIONS ->
                 List.of(
                         "sessions, about %d,000 for 1 GiB".formatted(budget.sessionsMax() / 1_000),

@@ -53,6 +53,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
     private enum State {
         FIRST_BYTES,
         HANDSHAKE,
+        /** The session request has been read, and waits until the socket has been polled again. */
+        CONNECTING,
         OPEN,
         /** The server is answering a four-letter word, and ignores further input. */
         WORD,
@@ -88,7 +90,13 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
     /** The bytes that the current read loop has delivered after the server stopped reading. */
     private int unwantedBytes;
 
-    /** The timeout for a credential check. Non-null while one is in progress. */
+    /** The session that the client has asked to resume, or 0. */
+    private long resumedSessionId;
+
+    /** Whether a credential check is queued or running. */
+    private boolean checking;
+
+    /** The timeout for the running credential check. */
     private @Nullable Future<?> checkTimer;
 
     /**
@@ -151,6 +159,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
             }
             unwantedBytes += ctx.channel().config().isAutoRead() ? 0 : read.readableBytes();
             acceptor.received(read.readableBytes());
+            if (frameReserved) {
+                acceptor.requestMemory().received(this, read.readableBytes());
+            }
             frames.accept(read, acceptor.sharedArray(), incompleteBytes);
         } finally {
             read.release();
@@ -178,11 +189,16 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
         frames.keepRest();
         int reservedBytes = frameReserved && !frameWaits ? incompleteBytes : 0;
         channel.setBufferedBytes(Math.max(0, frames.keptBytes() - reservedBytes));
-        channel.holdInput(frameWaits || checkTimer != null);
+        // Keep reading a little while later frames have to wait, to notice if the client leaves.
+        channel.holdInput(frameWaits || awaitsLogin() && frames.keptBytes() > UNRESERVED_BYTES);
+    }
+
+    private boolean awaitsLogin() {
+        return state == State.CONNECTING || checking;
     }
 
     private void decodeFrames() {
-        while (!channel.isEnding() && state != State.WORD && checkTimer == null && !frameWaits) {
+        while (!channel.isEnding() && state != State.WORD && !awaitsLogin() && !frameWaits) {
             if (channel.isQueueFull()) {
                 frameWaits = true;
                 channel.awaitResume(this::continueFrame);
@@ -247,7 +263,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
 
     @Override
     public boolean waitsForClient() {
-        return channel.isPaused() ? !channel.channel().isWritable() : !frameWaits && checkTimer == null;
+        return channel.isPaused() ? !channel.channel().isWritable() : !frameWaits && !awaitsLogin();
     }
 
     @Override
@@ -296,8 +312,23 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
             return;
         }
         endHandshake();
-        state = State.OPEN;
-        driver.input(server -> server.connect(channel, request));
+        state = State.CONNECTING;
+        resumedSessionId = request.sessionId();
+        // A server that wakes from a pause finds requests whose clients have moved on, and must not take their sessions
+        // back. The end of the stream is right behind such a request, so look at the socket once more. A timer that a
+        // task sets runs only after the next poll.
+        EventLoop loop = channel.channel().eventLoop();
+        loop.execute(() -> loop.schedule(() -> connect(request), 1, TimeUnit.NANOSECONDS));
+    }
+
+    private void connect(ConnectRequest request) {
+        if (state == State.CONNECTING
+                && !channel.isEnding()
+                && channel.channel().isActive()) {
+            state = State.OPEN;
+            driver.input(server -> server.connect(channel, request));
+            takeKeptFrames();
+        }
     }
 
     private void request(int xid, int type, int length) {
@@ -335,15 +366,24 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
 
     /** Checks credentials on another thread. The client's later frames wait, since they may depend on its identity. */
     private void check(int xid, Supplier<? extends CheckedProof> proof) {
-        EventLoop loop = channel.channel().eventLoop();
-        checkTimer = loop.schedule(
-                () -> refuse(RefusalReason.HANDSHAKE_TIMEOUT),
-                acceptor.limits().handshakeMillis(),
-                TimeUnit.MILLISECONDS);
-        acceptor.proofWorkers().check(loop, channel.channel()::isActive, proof, result -> checked(xid, result));
+        checking = true;
+        Object owner = resumedSessionId == 0 ? this : resumedSessionId;
+        acceptor.proofWorkers()
+                .check(channel.channel(), owner, this::startCheckTimer, proof, result -> checked(xid, result));
+    }
+
+    /** The wait for a worker does not count, since a client that is cut off would only queue the same check again. */
+    private void startCheckTimer() {
+        checkTimer = channel.channel()
+                .eventLoop()
+                .schedule(
+                        () -> refuse(RefusalReason.HANDSHAKE_TIMEOUT),
+                        acceptor.limits().handshakeMillis(),
+                        TimeUnit.MILLISECONDS);
     }
 
     private void checked(int xid, CheckedProof proof) {
+        checking = false;
         if (checkTimer != null) {
             checkTimer.cancel(false);
             checkTimer = null;

@@ -2,6 +2,7 @@ package dev.baton.server.net.client;
 
 import dev.baton.server.auth.IpAddress;
 import dev.baton.server.statemachine.FairQueue;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,22 +10,25 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the total memory of large requests across all connections, from their first byte until the state machine has
  * room for them. A connection that cannot reserve memory stops reading and waits in a fair queue, in which each client
- * address gets an equal share. If the queue stands still, connections that hold memory without completing their
- * requests are closed. Confined to the event loop.
+ * address gets an equal share. If the queue stands still, connections that hold memory without making progress are
+ * closed. A slow upload can hold its memory for a long time, so much smaller requests may pass it. Confined to the
+ * event loop.
  */
 final class RequestMemory {
     static final long POLL_MILLIS = 100;
 
     /**
-     * How many times a connection may be polled without having completed its request while the queue stands still.
-     * This amounts to two seconds.
+     * How many polls an upload may fall behind the minimum rate while the queue stands still. This amounts to four
+     * seconds, because TCP's backoff stretches two seconds of packet loss to three or more.
      */
-    static final int PATIENCE_POLLS = 20;
+    static final int PATIENCE_POLLS = 40;
+
+    /** The minimum rate of 25 kB/s. It is half of what clients allow for, so that an upload can make up for a pause. */
+    static final int BYTES_PER_POLL_MIN = 2_500;
 
     /** A connection that receives large requests. */
     interface Receiver {
@@ -45,10 +49,14 @@ final class RequestMemory {
     }
 
     private static final class Reservation {
+        final Receiver receiver;
         final int bytes;
-        int stalledPolls;
 
-        Reservation(int bytes) {
+        /** How far the upload is behind the minimum rate. Never negative, so that a burst earns no time to stall. */
+        int lagBytes;
+
+        Reservation(Receiver receiver, int bytes) {
+            this.receiver = receiver;
             this.bytes = bytes;
         }
     }
@@ -59,8 +67,8 @@ final class RequestMemory {
     private final Map<Receiver, Reservation> waiting = new LinkedHashMap<>();
     private final Map<IpAddress, Integer> waitingByAddress = new HashMap<>();
 
-    /** The order of the waiting connections. It may also contain closed ones. */
-    private final FairQueue<Receiver> turns = new FairQueue<>();
+    /** The order of the waiting requests. It may also contain those that no longer wait. */
+    private final FairQueue<Reservation> turns = new FairQueue<>();
 
     private long usedBytes;
     private boolean polling;
@@ -80,48 +88,86 @@ final class RequestMemory {
      * @return false if the connection must wait for {@link Receiver#reserved}
      */
     boolean reserve(Receiver receiver, int bytes) {
-        if (usedBytes < bytesMax) {
-            hold(receiver, new Reservation(bytes));
+        Reservation wanted = new Reservation(receiver, bytes);
+        if (usedBytes < bytesMax || bytes <= overtakingBytesMax()) {
+            hold(wanted);
             return true;
         }
         if (turns.size() > 2 * waiting.size()) {
-            turns.removeIf(closed -> !waiting.containsKey(closed));
+            turns.removeIf(turn -> !isWaiting(turn));
         }
-        waiting.put(receiver, new Reservation(bytes));
+        waiting.put(receiver, wanted);
         // The connections of a host divide its share, so that others need not wait for each of them to stall in turn.
         long costFactor = waitingByAddress.merge(receiver.address(), 1, Integer::sum);
-        turns.add(new FairQueue.Ticket<>(receiver), costFactor * bytes);
+        turns.add(new FairQueue.Ticket<>(wanted), costFactor * bytes);
         schedulePoll();
         return false;
+    }
+
+    /** Records that bytes have arrived on a connection. */
+    void received(Receiver receiver, int bytes) {
+        Reservation held = holders.get(receiver);
+        if (held != null) {
+            held.lagBytes = Math.max(0, held.lagBytes - bytes);
+        }
     }
 
     /** Removes a connection, whether it holds memory or waits for it, and passes its memory on. */
     void release(Receiver receiver) {
         removeWaiting(receiver);
         Reservation held = holders.remove(receiver);
-        usedBytes -= held == null ? 0 : held.bytes;
+        if (held == null) {
+            return;
+        }
+        usedBytes -= held.bytes;
         while (usedBytes < bytesMax && !waiting.isEmpty()) {
-            Receiver next = Objects.requireNonNull(turns.poll());
-            Reservation wanted = removeWaiting(next);
-            if (wanted != null) {
-                hold(next, wanted);
+            Reservation next = Objects.requireNonNull(turns.poll());
+            if (isWaiting(next)) {
+                admit(next);
                 advanced = true;
-                // The caller may be in the middle of decoding from the array that all connections share.
-                eventLoop.execute(next::reserved);
             }
         }
+        if (!waiting.isEmpty()) {
+            int smallBytes = overtakingBytesMax();
+            waiting.values().stream()
+                    .filter(wanted -> wanted.bytes <= smallBytes)
+                    .min(Comparator.comparing(small -> waitingByAddress.get(small.receiver.address())))
+                    .ifPresent(this::admit);
+        }
     }
 
-    private @Nullable Reservation removeWaiting(Receiver receiver) {
-        Reservation wanted = waiting.remove(receiver);
-        if (wanted != null) {
+    /**
+     * Returns the size up to which a request is admitted although the memory is used up: half of the smallest request
+     * that holds some. A client's patience grows with the size of its own request, so it would not outlast the upload
+     * of a much larger one. Since the size halves each time, such requests add less than half to the memory.
+     */
+    private int overtakingBytesMax() {
+        long smallest = bytesMax / 2;
+        for (Reservation held : holders.values()) {
+            smallest = Math.min(smallest, held.bytes);
+        }
+        return (int) (smallest / 2);
+    }
+
+    private boolean isWaiting(Reservation wanted) {
+        return wanted.equals(waiting.get(wanted.receiver));
+    }
+
+    private void admit(Reservation wanted) {
+        removeWaiting(wanted.receiver);
+        hold(wanted);
+        // The caller may be in the middle of decoding from the array that all connections share.
+        eventLoop.execute(wanted.receiver::reserved);
+    }
+
+    private void removeWaiting(Receiver receiver) {
+        if (waiting.remove(receiver) != null) {
             waitingByAddress.computeIfPresent(receiver.address(), (address, count) -> count == 1 ? null : count - 1);
         }
-        return wanted;
     }
 
-    private void hold(Receiver receiver, Reservation reservation) {
-        holders.put(receiver, reservation);
+    private void hold(Reservation reservation) {
+        holders.put(reservation.receiver, reservation);
         usedBytes += reservation.bytes;
     }
 
@@ -145,7 +191,11 @@ final class RequestMemory {
     private void evictStalled() {
         for (Receiver holder : List.copyOf(holders.keySet())) {
             Reservation held = holders.get(holder);
-            if (held != null && holder.waitsForClient() && ++held.stalledPolls >= PATIENCE_POLLS) {
+            if (held == null || !holder.waitsForClient()) {
+                continue;
+            }
+            held.lagBytes += BYTES_PER_POLL_MIN;
+            if (held.lagBytes >= PATIENCE_POLLS * BYTES_PER_POLL_MIN) {
                 release(holder);
                 holder.evict();
             }

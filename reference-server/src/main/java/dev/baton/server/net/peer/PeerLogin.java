@@ -87,7 +87,7 @@ final class PeerLogin extends ByteToMessageDecoder {
     private void work(ChannelHandlerContext ctx, byte[] received, Consumer<byte @Nullable []> next) {
         working = true;
         channel.config().setAutoRead(false);
-        workers.check(ctx.executor(), channel::isActive, () -> step(received), step -> {
+        workers.check(channel, host, () -> {}, () -> step(received), step -> {
             working = false;
             if (done == null) {
                 dispose();

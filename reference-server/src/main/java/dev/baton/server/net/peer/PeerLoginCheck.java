@@ -93,7 +93,7 @@ final class PeerLoginCheck {
         exchange = running;
         working = true;
         channel.config().setAutoRead(false);
-        network.loginChecks.check(channel.eventLoop(), channel::isActive, () -> running.step(packet.token()), step -> {
+        network.loginChecks.check(channel, channel, () -> {}, () -> running.step(packet.token()), step -> {
             working = false;
             if (channel.isActive()) {
                 answer(settings, running, step);

@@ -74,6 +74,60 @@ class RequestMemoryTest {
         assertThat(waiter.continued).isTrue();
     }
 
+    private void upload(int bytesPerSecond, int seconds) {
+        for (int i = 0; i < 10 * seconds; i++) {
+            memory.received(holder, bytesPerSecond / 10);
+            poll(1);
+        }
+    }
+
+    @Test
+    void aSlowUploadSurvivesRepeatedHiccups() {
+        memory.reserve(waiter, 60);
+
+        for (int i = 0; i < 3; i++) {
+            upload(0, 3);
+            upload(50_000, 5);
+        }
+
+        assertThat(holder.evicted).isFalse();
+        assertThat(waiter.keptAlive).isTrue();
+    }
+
+    @Test
+    void aTrickleIsClosed() {
+        memory.reserve(waiter, 60);
+
+        upload(5_000, 5);
+
+        assertThat(holder.evicted).isTrue();
+    }
+
+    @Test
+    void aBurstEarnsNoTimeToStall() {
+        memory.reserve(waiter, 60);
+        memory.received(holder, 1_000_000);
+
+        poll(RequestMemory.PATIENCE_POLLS);
+
+        assertThat(holder.evicted).isTrue();
+    }
+
+    @Test
+    void muchSmallerRequestsPassASlowUploadOneAtATime() {
+        Connection first = new Connection();
+        Connection second = new Connection();
+        memory.reserve(waiter, 60);
+
+        assertThat(memory.reserve(first, 10)).isTrue();
+        assertThat(memory.reserve(second, 10)).isFalse();
+        memory.release(first);
+        poll(1);
+
+        assertThat(second.continued).isTrue();
+        assertThat(waiter.continued).isFalse();
+    }
+
     @Test
     void anotherMachineDoesNotWaitForEveryStalledConnection() {
         for (int i = 0; i < 50; i++) {
