@@ -140,7 +140,8 @@ final class ServerFeatures {
         largeCloses++;
         if (largeCloses >= CLOSES_MAX) {
             rejectedBytes = requestBytes;
-            rejectedUntilNanos = nowNanos + (REJECTION_NANOS_MIN << Math.min(largeCloses - CLOSES_MAX, REJECTION_DOUBLINGS_MAX));
+            rejectedUntilNanos =
+                    nowNanos + (REJECTION_NANOS_MIN << Math.min(largeCloses - CLOSES_MAX, REJECTION_DOUBLINGS_MAX));
             out.add(SessionOutput.Trace.warn("the server keeps closing the connection on requests of " + requestBytes
                     + " bytes; its jute.maxbuffer is probably lower than the client's maxFrameBytes"));
         }

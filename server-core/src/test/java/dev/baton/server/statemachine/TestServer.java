@@ -79,11 +79,11 @@ final class TestServer {
     ClientChannel openLane(byte[] address) {
         ClientChannel channel =
                 new ClientChannel(++laneCount, new RemoteClient(IpAddress.of(address), 40_000 + laneCount, List.of())) {
-@Override
-protected long partlySentBytes() {
-return partlySentBytes;
-}
-};
+                    @Override
+                    protected long partlySentBytes() {
+                        return partlySentBytes;
+                    }
+                };
         step(s -> s.opened(channel));
         return channel;
     }

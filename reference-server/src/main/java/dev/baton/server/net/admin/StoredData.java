@@ -89,9 +89,9 @@ public final class StoredData {
         CompletableFuture<T> result = new CompletableFuture<>();
         try {
             reader.execute(() -> complete(result, () -> {
- context.requireWaiting();
- return work.call();
-}));
+                context.requireWaiting();
+                return work.call();
+            }));
         } catch (RejectedExecutionException e) {
             result.completeExceptionally(AdminException.tooMany(
                     "The server is reading its files for " + WAITING_MAX + " other requests. Try again later."));

@@ -141,10 +141,15 @@ class AbandonedRequestsTest {
     @Test
     void noFileIsReadAfterTheClientHasLeft(@TempDir Path dir) {
         StoredData stored = new StoredData(dir, dir, dir.toString(), Runnable::run, Thread::new);
-        AdminContext context = new AdminContext(view, info, FileFacts.NONE, new AdminRequest(Map.of(), Operator.UNKNOWN, null, () -> false));
+        AdminContext context = new AdminContext(
+                view, info, FileFacts.NONE, new AdminRequest(Map.of(), Operator.UNKNOWN, null, () -> false));
 
-        assertThat(stored.backups(context).handle((backups, failure) -> failure).join()).hasMessageContaining("closed its connection");
-        assertThat(stored.history(context, "/", 0).handle((history, failure) -> failure).join()).hasMessageContaining("closed its connection");
+        assertThat(stored.backups(context).handle((backups, failure) -> failure).join())
+                .hasMessageContaining("closed its connection");
+        assertThat(stored.history(context, "/", 0)
+                        .handle((history, failure) -> failure)
+                        .join())
+                .hasMessageContaining("closed its connection");
     }
 
     /** Checking the snapshot on disk can take longer than the client waits. */

@@ -19,7 +19,8 @@ class SlowTransferTest {
 
     @Test
     void theTimeoutOfAnAnswerGrowsWithItsSize() {
-        AdminHttpServer.Settings settings = new AdminHttpServer.Settings(null, false, "/commands", null, null, Set.of());
+        AdminHttpServer.Settings settings =
+                new AdminHttpServer.Settings(null, false, "/commands", null, null, Set.of());
         try (AdminHttpServer server = AdminHttpServer.start(settings, cause -> {})) {
             ChannelOutboundHandlerAdapter slowLink = new ChannelOutboundHandlerAdapter() {
                 @Override
