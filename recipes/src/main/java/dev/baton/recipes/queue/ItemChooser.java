@@ -7,7 +7,6 @@ import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
-import dev.baton.recipes.internal.node.RetryBackoff;
 import dev.baton.recipes.queue.ClaimOutcome.Failed;
 import dev.baton.recipes.queue.ClaimOutcome.Lost;
 import dev.baton.wire.path.ZnodePath;
@@ -221,11 +220,9 @@ final class ItemChooser implements QueueWatch.Target {
         index.setItem(choice.item(), false);
     }
 
-    /** Lets the other consumers, if there are any, go first when an item that has failed here is due again. */
-    void yieldRetry(Choice choice, long dueMillis) {
-        if (line.hasOtherConsumers()) {
-            index.yieldUntil(choice.item(), dueMillis + RetryBackoff.YIELD_MILLIS);
-        }
+    /** See {@link WaitingLine#yieldersAfterFailure}. */
+    List<String> yieldersAfterFailure(List<String> earlier) {
+        return line.yieldersAfterFailure(earlier);
     }
 
     void unreserve(Choice choice) {

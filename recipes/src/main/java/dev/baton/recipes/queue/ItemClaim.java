@@ -68,6 +68,7 @@ final class ItemClaim {
     /** The item's attempts before this claim. */
     private Attempts before = Attempts.NONE;
 
+    private List<String> earlierYielders = List.of();
     private @Nullable Stat attemptsStat;
     private long token;
     private long session;
@@ -116,6 +117,11 @@ final class ItemClaim {
         return isExhausted() ? before : before.begin();
     }
 
+    /** Returns the clients that have left this attempt to others. */
+    List<String> earlierYielders() {
+        return earlierYielders;
+    }
+
     /** Returns whether the item has no attempts left, so that it is claimed only to be dead-lettered. */
     boolean isExhausted() {
         return before.isExhausted(maxAttempts);
@@ -159,6 +165,7 @@ final class ItemClaim {
                 : claim.setData(attemptsPath, attempts().encode(), attemptsStat.version());
         for (ItemNote delay : delays) {
             claim = claim.delete(layout.pathOf(delay));
+            earlierYielders = delay.yielders();
         }
         if (choice.ticket() != null) {
             claim = claim.delete(layout.ticketPath(choice.ticket()));
@@ -248,12 +255,13 @@ final class ItemClaim {
      * Records a failed attempt.
      *
      * @param dueMillis the time of the retry, or 0 for an immediate one
+     * @param yielders the clients that let others go first at that time
      */
-    CompletableFuture<?> retryAt(long dueMillis, Attempts last) {
+    CompletableFuture<?> retryAt(long dueMillis, List<String> yielders, Attempts last) {
         Transaction delay = client.transaction();
         if (dueMillis != 0) {
-            delay = delay.create(
-                    layout.pathOf(new ItemNote(choice.item(), choice.incarnation(), dueMillis)), new byte[0]);
+            ItemNote note = new ItemNote(choice.item(), choice.incarnation(), dueMillis, yielders);
+            delay = delay.create(layout.pathOf(note), new byte[0]);
         }
         return new Settlement(delay.setData(attemptsPath, last.encode()), delay, /* keepsItem= */ true).start(null);
     }

@@ -14,6 +14,7 @@ import dev.baton.recipes.queue.ClaimOutcome.Taken;
 import dev.baton.recipes.queue.ItemChooser.Choice;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -225,9 +226,10 @@ final class ItemDispatcher<T> {
                 return settle(() -> deadLetters.add(claim, failed, reported));
             }
             Duration backoff = options.backoff(failed.count());
-            long dueMillis = clock.dueMillisAfter(backoff);
-            chooser.yieldRetry(choice, dueMillis);
-            return settle(() -> claim.retryAt(backoff.isZero() ? 0 : dueMillis, failed));
+            List<String> yielders = chooser.yieldersAfterFailure(claim.earlierYielders());
+            long dueMillis = backoff.isZero() ? clock.nowMillis() : clock.dueMillisAfter(backoff);
+            boolean immediate = backoff.isZero() && yielders.isEmpty();
+            return settle(() -> claim.retryAt(immediate ? 0 : dueMillis, yielders, failed));
         }
 
         /** Replaces the item with another one. */

@@ -1,5 +1,6 @@
 package dev.baton.recipes.queue;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,10 +11,16 @@ import org.jspecify.annotations.Nullable;
  * @param item the name of the item
  * @param incarnation the czxid of the queue's znode, because item names repeat after that znode is recreated
  * @param dueMillis the due time in milliseconds since the epoch; 0 for the znode that holds the attempts
+ * @param yielders the clients on which the item has failed, and which let others go first when it is due; see
+ *     {@link WaitingLine#yieldersAfterFailure}
  */
-record ItemNote(String item, long incarnation, long dueMillis) {
+record ItemNote(String item, long incarnation, long dueMillis, List<String> yielders) {
     private static final char SEPARATOR = '~';
     private static final int RADIX = Character.MAX_RADIX;
+
+    ItemNote(String item, long incarnation, long dueMillis) {
+        this(item, incarnation, dueMillis, List.of());
+    }
 
     static ItemNote attempts(String item, long incarnation) {
         return new ItemNote(item, incarnation, 0);
@@ -31,18 +38,22 @@ record ItemNote(String item, long incarnation, long dueMillis) {
         if (first <= 0) {
             return null;
         }
+        List<String> dueAndYielders = List.of(name.substring(second + 1).split("-", -1));
         try {
             return new ItemNote(
                     name.substring(0, first),
                     Long.parseLong(name.substring(first + 1, second), RADIX),
-                    Long.parseLong(name.substring(second + 1), RADIX));
+                    Long.parseLong(dueAndYielders.get(0), RADIX),
+                    dueAndYielders.subList(1, dueAndYielders.size()));
         } catch (NumberFormatException e) {
             return null;
         }
     }
 
     String name() {
-        return item + SEPARATOR + Long.toString(incarnation, RADIX) + SEPARATOR + Long.toString(dueMillis, RADIX);
+        String name =
+                item + SEPARATOR + Long.toString(incarnation, RADIX) + SEPARATOR + Long.toString(dueMillis, RADIX);
+        return yielders.isEmpty() ? name : name + "-" + String.join("-", yielders);
     }
 
     boolean isParked() {

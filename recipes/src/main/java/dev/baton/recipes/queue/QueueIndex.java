@@ -1,7 +1,9 @@
 package dev.baton.recipes.queue;
 
+import dev.baton.recipes.internal.node.RetryBackoff;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,16 +34,10 @@ final class QueueIndex {
     /** The items that wait for this client's {@link CrashRetrySlot}. A new listing forgets them. */
     private final Set<String> setAside = new HashSet<>();
 
-    /** The items whose latest attempt has failed on this client, each with the time until which others go first. */
-    private final Map<String, Long> yieldUntil = new HashMap<>();
-
-    /** Those of them that other consumers can take now, but this client cannot yet. */
-    private final Set<String> yielding = new HashSet<>();
-
     /** The items that are due and available: not claimed, reserved, deferred or set aside. */
     private final NavigableSet<String> free;
 
-    /** The items that become free when they are due. */
+    /** The items that become free when they are due, and the free ones whose yielders are still waiting. */
     private final NavigableSet<Scheduled> scheduled =
             new TreeSet<>(Comparator.comparingLong(Scheduled::dueMillis).thenComparing(Scheduled::item));
 
@@ -79,11 +75,10 @@ final class QueueIndex {
         return new QueueIndex(Comparator.naturalOrder(), 0, listedItems, List.of(), List.of(), Long.MAX_VALUE);
     }
 
-    /** Copies the items that this client has reserved, deferred or yielded from the index being replaced. */
+    /** Copies the items that this client has reserved or deferred from the index being replaced. */
     void inherit(QueueIndex former) {
         former.reserved.forEach(name -> setReserved(name, true));
         former.deferred.forEach(this::defer);
-        former.yieldUntil.forEach(this::yieldUntil);
     }
 
     long incarnation() {
@@ -93,7 +88,6 @@ final class QueueIndex {
     void setItem(String name, boolean exists) {
         if (!exists) {
             deferred.remove(name);
-            yieldUntil.remove(name);
             setAside.remove(name);
         }
         set(items, name, exists);
@@ -102,7 +96,6 @@ final class QueueIndex {
     void setClaim(String name, boolean exists) {
         if (exists) {
             setAside.remove(name); // another client is making an attempt, which may end without a crash
-            yieldUntil.remove(name);
         }
         set(claims, name, exists);
     }
@@ -131,17 +124,19 @@ final class QueueIndex {
         List.copyOf(setAside).forEach(name -> set(setAside, name, false));
     }
 
-    /** Hides an item until the given time, unless another client claims it first. */
-    void yieldUntil(String name, long millis) {
-        if (items.contains(name)) {
-            yieldUntil.put(name, millis);
-            update(name);
-        }
+    /** Returns the clients that must leave an item to the others for now, because it has failed on them. */
+    List<String> yieldersOf(String name) {
+        ItemNote note = yieldingNote(name);
+        return note == null ? List.of() : note.yielders();
     }
 
-    /** Returns whether an item is free for other consumers, but hidden by {@link #yieldUntil}. */
-    boolean isYielding() {
-        return !yielding.isEmpty();
+    private @Nullable ItemNote yieldingNote(String name) {
+        for (ItemNote note : notesByItem.getOrDefault(name, List.of())) {
+            if (!note.yielders().isEmpty() && nowMillis - note.dueMillis() < RetryBackoff.YIELD_MILLIS) {
+                return note;
+            }
+        }
+        return null;
     }
 
     boolean hasFree() {
@@ -177,18 +172,14 @@ final class QueueIndex {
         }
     }
 
-    /** Returns the free item at a position, counted from 0, or null if there are not that many. */
+    /** Returns a view of the free items, in order. */
+    Collection<String> free() {
+        return Collections.unmodifiableCollection(free);
+    }
+
     @Nullable
-    String freeAt(int position) {
-        if (position < free.size()) {
-            int skipped = 0;
-            for (String name : free) {
-                if (skipped++ == position) {
-                    return name;
-                }
-            }
-        }
-        return null;
+    String firstFree() {
+        return free.isEmpty() ? null : free.first();
     }
 
     List<String> firstFree(int count) {
@@ -259,7 +250,6 @@ final class QueueIndex {
     }
 
     private void update(String name) {
-        yielding.remove(name);
         Scheduled former = scheduledByItem.remove(name);
         if (former != null) {
             scheduled.remove(former);
@@ -273,18 +263,21 @@ final class QueueIndex {
             return;
         }
         long due = dueMillis(name);
-        Long until = yieldUntil.get(name);
-        if (until != null && due <= nowMillis && nowMillis < until) {
-            yielding.add(name);
-            due = until;
-        }
-        if (due <= nowMillis) {
-            free.add(name);
-        } else {
+        if (due > nowMillis) {
             free.remove(name);
-            Scheduled entry = new Scheduled(due, name);
-            scheduled.add(entry);
-            scheduledByItem.put(name, entry);
+            schedule(name, due);
+            return;
         }
+        free.add(name);
+        ItemNote yielding = yieldingNote(name);
+        if (yielding != null) {
+            schedule(name, yielding.dueMillis() + RetryBackoff.YIELD_MILLIS);
+        }
+    }
+
+    private void schedule(String name, long millis) {
+        Scheduled entry = new Scheduled(millis, name);
+        scheduled.add(entry);
+        scheduledByItem.put(name, entry);
     }
 }

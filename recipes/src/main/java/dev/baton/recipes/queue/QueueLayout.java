@@ -51,7 +51,7 @@ final class QueueLayout {
 
     /**
      * The number of hash bits that select the shard for an item's metadata znodes. They are sharded because their names
-     * total up to four times the length of the item's name, and each listing must fit into one reply.
+     * total up to seven times the length of the item's name, and each listing must fit into one reply.
      */
     private static final int SHARD_BITS = 3;
 

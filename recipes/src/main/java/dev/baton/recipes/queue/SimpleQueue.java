@@ -307,7 +307,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
     private void choose() {
         while (calls.size() > 0 && watch.refresh(!index.hasFree())) {
             index.restoreDeferredIfNoneFree();
-            String name = index.freeAt(0);
+            String name = index.firstFree();
             if (name == null) {
                 calls.expire();
                 return;

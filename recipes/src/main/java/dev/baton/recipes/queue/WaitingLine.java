@@ -16,13 +16,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps consumers from racing for the same item. Each call that wants an item has a ticket, which is an ephemeral
  * sequential znode, and the n-th ticket gets the n-th free item. A claim deletes its ticket in the same transaction,
  * and new tickets and items are appended at the end, so the pairing is stable and clients agree on it even if some of
- * them lag behind.
+ * them lag behind. The retry of a failed item passes over the tickets of the clients on which it has failed, which keep
+ * their places.
  *
  * <p>Tickets are only an optimization. The claim alone decides who holds an item, so it is safe to ignore the ticket of
  * an unresponsive client. This class has no I/O or clock of its own, and is not thread-safe.
@@ -51,6 +53,10 @@ final class WaitingLine {
     private static final int OWN_TICKETS_MAX = 64;
     private static final int LOST_RACES_MAX = 3;
 
+    // These two bound the length of a note's name.
+    private static final int YIELDERS_MAX = 8;
+    private static final int TAG_LENGTH = 6;
+
     /** How long a free item is reserved for the client that is first in line for it. */
     private static final long TURN_NANOS = Duration.ofMillis(500).toNanos();
 
@@ -68,6 +74,7 @@ final class WaitingLine {
 
     private static final class Ticket {
         final String name;
+        final String tag;
         final boolean own;
 
         /** Whether this client is claiming an item with this ticket. */
@@ -79,6 +86,7 @@ final class WaitingLine {
 
         Ticket(String name, boolean own) {
             this.name = name;
+            this.tag = tagOf(name);
             this.own = own;
         }
 
@@ -96,6 +104,7 @@ final class WaitingLine {
     }
 
     private final String owner;
+    private final String tag;
     private final Store store;
     private final Supplier<QueueIndex> index;
     private final LongSupplier nanoClock;
@@ -114,6 +123,9 @@ final class WaitingLine {
     private long lingerUntil;
     private long turnUntil;
 
+    /** The yielders of the item whose claim is being reported. */
+    private List<String> claimYielders = List.of();
+
     private boolean lingering;
     private @Nullable Ticket awaited;
     private @Nullable String awaitedItem;
@@ -127,6 +139,7 @@ final class WaitingLine {
      */
     WaitingLine(String id, Store store, Supplier<QueueIndex> index, LongSupplier nanoClock, LongConsumer wakeAt) {
         this.owner = id + "-";
+        this.tag = tagOf(owner);
         this.store = store;
         this.index = index;
         this.nanoClock = nanoClock;
@@ -134,6 +147,11 @@ final class WaitingLine {
         this.contendedUntil = nanoClock.getAsLong();
         this.disabledUntil = contendedUntil;
         this.claimEventsUntil = contendedUntil;
+    }
+
+    /** Returns the short form of the id of a ticket's owner. If two clients share it, they only yield together. */
+    private static String tagOf(String ticketName) {
+        return ticketName.substring(0, Math.min(TAG_LENGTH, Math.max(0, ticketName.indexOf('-'))));
     }
 
     private long now() {
@@ -161,7 +179,9 @@ final class WaitingLine {
             // exceeds the estimated number of consumers by more than two.
             int consumers = tickets.size() + index.get().claimCount() + 1;
             for (Ticket earlier : tickets.headMap(name).values()) {
-                earlier.ignored |= !earlier.own && ++earlier.overtaken > consumers + 2;
+                if (!earlier.own && !claimYielders.contains(earlier.tag)) {
+                    earlier.ignored |= ++earlier.overtaken > consumers + 2;
+                }
             }
         }
     }
@@ -180,12 +200,33 @@ final class WaitingLine {
             }
         } else if (!index.get().isClaimed(held)) {
             claimEventsUntil = now() + TURN_NANOS;
+            claimYielders = index.get().yieldersOf(held);
         }
     }
 
     /** Returns whether another client is waiting in line, or has recently claimed an item. */
     boolean hasOtherConsumers() {
         return isInFuture(contendedUntil) || tickets.values().stream().anyMatch(Ticket::isRival);
+    }
+
+    /**
+     * Returns the clients that let the others go first when an item that has just failed here is due again. The result
+     * is stored in the item's {@link ItemNote}, so that all clients pass over the same tickets.
+     *
+     * @param earlier the clients that have left the failed attempt to others
+     */
+    List<String> yieldersAfterFailure(List<String> earlier) {
+        if (!hasOtherConsumers()) {
+            return List.of();
+        }
+        // Two broken clients must not pass the item back and forth while a third one is waiting. Once it has failed on
+        // all waiting clients, a new round begins.
+        boolean untried =
+                tickets.values().stream().anyMatch(ticket -> ticket.isRival() && !earlier.contains(ticket.tag));
+        return Stream.concat(Stream.of(tag), untried ? earlier.stream() : Stream.empty())
+                .distinct()
+                .limit(YIELDERS_MAX)
+                .toList();
     }
 
     // ---- turns ----
@@ -196,22 +237,45 @@ final class WaitingLine {
         if (isInFuture(claimEventsUntil)) {
             return null;
         }
-        int ahead = 0;
+        List<Ticket> ahead = new ArrayList<>();
         for (Ticket ticket : tickets.values()) {
             if (ticket.isIdle()) {
-                String item = index.get().freeAt(ahead);
+                String item = itemBehind(ahead);
                 ticket.inUse = item != null;
                 return item == null ? null : new Turn(item, ticket.name);
             }
             // Do not count our own tickets that are in use, because their items no longer count as free.
-            ahead += ticket.isRival() ? 1 : 0;
+            if (ticket.isRival()) {
+                ahead.add(ticket);
+            }
         }
         // We have no place in line. Take the first item anyway if no other consumer is competing for it, or if tickets
         // cannot be created at the moment.
-        boolean needsTicket = ahead > 0 || creating > 0 || isInFuture(contendedUntil);
-        String item =
-                needsTicket && !isInFuture(disabledUntil) ? null : index.get().freeAt(0);
+        boolean needsTicket = !ahead.isEmpty() || creating > 0 || isInFuture(contendedUntil);
+        String item = needsTicket && !isInFuture(disabledUntil) ? null : itemBehind(new ArrayList<>());
         return item == null ? null : new Turn(item, null);
+    }
+
+    /**
+     * Returns the first free item that is left for this client. Each item goes to the first unpaired ticket whose owner
+     * does not yield it.
+     *
+     * @param ahead the other clients' tickets that go first; the paired ones are removed
+     */
+    private @Nullable String itemBehind(List<Ticket> ahead) {
+        for (String item : index.get().free()) {
+            List<String> yielders = index.get().yieldersOf(item);
+            int taker = 0;
+            while (taker < ahead.size() && yielders.contains(ahead.get(taker).tag)) {
+                taker++;
+            }
+            if (taker < ahead.size()) {
+                ahead.remove(taker);
+            } else if (!yielders.contains(tag)) {
+                return item;
+            }
+        }
+        return null;
     }
 
     /** Ends a turn. Its ticket keeps its place, unless a successful claim has deleted it. */
@@ -238,12 +302,6 @@ final class WaitingLine {
      * @param current whether the index is up to date and items may be claimed
      */
     void adjust(int calls, boolean current) {
-        String firstFree = index.get().freeAt(0);
-        // The others would pair a yielded item with one of our tickets, and wait for us. But stay in line while there
-        // is an item for us, or two clients that both yield would keep passing each other.
-        if (current && index.get().isYielding() && firstFree == null) {
-            letOthersPass();
-        }
         // One pass without streams, because this runs for every watch event: about ten times for each item.
         List<Ticket> idle = new ArrayList<>();
         Ticket firstRival = null;
@@ -269,17 +327,8 @@ final class WaitingLine {
         if (isInFuture(claimEventsUntil)) {
             wakeAt.accept(claimEventsUntil);
         } else {
-            watchTurn(firstRival, firstFree);
+            watchTurn(firstRival, index.get().firstFree());
         }
-    }
-
-    /** Deletes the unused tickets that are ahead of another client's. {@link #adjust} replaces them at the end. */
-    private void letOthersPass() {
-        List<Ticket> ahead = tickets.descendingMap().values().stream()
-                .dropWhile(ticket -> !ticket.isRival())
-                .filter(Ticket::isIdle)
-                .toList();
-        ahead.forEach(this::delete);
     }
 
     private void deleteSurplus(List<Ticket> surplus) {

@@ -10,6 +10,7 @@ import dev.baton.recipes.RecipeSuite;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,17 +26,21 @@ class QueueCostIT extends RecipeSuite {
 
     private final AtomicInteger writes = new AtomicInteger();
 
-    private void startConsumers(BackEnd kind, int count) {
+    private BatonClient countingClient(BackEnd kind) {
         RequestListener counting = (operation, at, nanos, error) -> {
             if (WRITES.contains(operation) && (at == null || at.startsWith(path))) {
                 writes.incrementAndGet();
             }
         };
+        return closing(BatonClient.connect(ClientOptions.of(kind.connectString())
+                .withSessionTimeout(LONG_SESSION)
+                .withRequestListener(counting)));
+    }
+
+    private void startConsumers(BackEnd kind, int count) {
         for (int i = 0; i < count; i++) {
-            BatonClient client = closing(BatonClient.connect(ClientOptions.of(kind.connectString())
-                    .withSessionTimeout(LONG_SESSION)
-                    .withRequestListener(counting)));
-            closing(closing(WorkQueue.on(client, path, DataCodec.utf8())).consume(item -> {}));
+            closing(closing(WorkQueue.on(countingClient(kind), path, DataCodec.utf8()))
+                    .consume(item -> {}));
         }
     }
 
@@ -63,6 +68,29 @@ class QueueCostIT extends RecipeSuite {
 
         awaitChildren(kind, path, 0);
         assertThat(writes.get() / (double) ITEMS).isBetween(2.0, 3.5);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void theCostOfAFailureDoesNotGrowWithTheIdleHandlers(BackEnd kind) throws Exception {
+        int attempts = 10;
+        Duration backoff = Duration.ofMillis(10);
+        WorkQueueOptions<Object> options =
+                WorkQueueOptions.DEFAULT.withMaxAttempts(attempts).withBackoff(backoff, backoff);
+        for (int i = 0; i < 2; i++) {
+            closing(closing(WorkQueue.on(countingClient(kind), path, DataCodec.utf8(), options))
+                    .consume(32, item -> {
+                        throw new IllegalStateException("thrown by the test");
+                    }));
+        }
+        awaitChildren(kind, path + "-state/waiters", 64);
+        writes.set(0);
+
+        WorkQueue.on(observer(kind), path, DataCodec.utf8()).put("item");
+
+        awaitChildren(kind, path, 0);
+        // An attempt needs a claim, its outcome and a new ticket.
+        assertThat(writes.get() / (double) attempts).isBetween(2.0, 5.0);
     }
 
     @ParameterizedTest

@@ -218,16 +218,79 @@ class WaitingLineTest {
         assertThat(server.tickets).hasSize(1).doesNotContain(ignored);
     }
 
+    private void putRetry(String item, String... yielders) {
+        put(item);
+        index.advanceTo(1);
+        index.setNote(ItemNote.parse(new ItemNote(item, 1, 1, List.of(yielders)).name()), true);
+    }
+
     @Test
-    void aClientThatYieldsARetryMovesBehindTheOthers() {
-        line.adjust(1, true);
+    void aClientYieldsARetryWithoutGivingUpItsPlaces() {
+        line.adjust(64, true);
         joins("x");
-        put("a");
-        index.yieldUntil("a", 250);
+        List<String> before = List.copyOf(server.tickets);
+        putRetry("a", "me");
 
+        line.adjust(64, true);
+
+        assertThat(line.nextTurn()).isNull();
+        assertThat(server.tickets).isEqualTo(before);
+        put("b");
+        assertThat(takeTurn()).isEqualTo(new Turn("b", before.get(0)));
+    }
+
+    @Test
+    void aRetryThatNobodyTakesReturnsToItsYielder() {
+        line.adjust(1, true);
+        putRetry("a", "me");
+        assertThat(line.nextTurn()).isNull();
+
+        index.advanceTo(index.firstScheduled().dueMillis());
+
+        assertThat(takeTurn().item()).isEqualTo("a");
+        assertThat(index.firstScheduled()).isNull();
+    }
+
+    @Test
+    void aRetryPassesOverTheTicketsOfItsYielders() {
+        joins("x");
+        joins("y");
+        joins("x");
+        line.adjust(2, true);
+        putRetry("a", "x", "y");
+        put("b", "c", "d", "e");
+
+        assertThat(takeTurn().item()).isEqualTo("a");
+        assertThat(takeTurn().item()).isEqualTo("e");
+    }
+
+    @Test
+    void aClientThatYieldsManyRetriesIsNotMistakenForAStalledOne() {
+        joins("x");
+        for (int i = 0; i < 10; i++) {
+            putRetry("a" + i, "x");
+            beginsClaim(joins("y"), "a" + i);
+            endsClaim("a" + i);
+            index.setItem("a" + i, false);
+            index.setClaim("a" + i, false);
+        }
         line.adjust(1, true);
 
-        assertThat(clientsInLine()).containsExactly("x", "me");
+        put("b");
+
+        assertThat(line.nextTurn()).isNull();
+    }
+
+    @Test
+    void aRetryVisitsEveryWaitingClientBeforeItReturnsToOne() {
+        assertThat(line.yieldersAfterFailure(List.of())).isEmpty();
+        joins("x");
+        joins("y");
+
+        assertThat(line.yieldersAfterFailure(List.of("x"))).containsExactly("me", "x");
+        assertThat(line.yieldersAfterFailure(List.of("y", "x"))).containsExactly("me");
+        assertThat(line.yieldersAfterFailure(List.of("1 2 3 4 5 6 7 8".split(" "))))
+                .hasSize(8);
     }
 
     @Test

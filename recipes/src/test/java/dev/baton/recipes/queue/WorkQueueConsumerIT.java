@@ -100,26 +100,30 @@ class WorkQueueConsumerIT extends RecipeSuite {
         assertThat(Duration.between(times.get(1), times.get(2))).isGreaterThanOrEqualTo(Duration.ofMillis(950));
     }
 
-    /** The failing consumer has more places at the front of the waiting line than the item has attempts. */
+    /** Each failing consumer has more places at the front of the waiting line than the item has attempts. */
     @ParameterizedTest
     @OnBackEnds(calm = true)
-    void aFailingConsumerLeavesTheRetryToAnother(BackEnd kind) throws Exception {
-        Duration backoff = Duration.ofMillis(20);
-        WorkQueueOptions<Object> options =
-                WorkQueueOptions.DEFAULT.withMaxAttempts(7).withBackoff(backoff, backoff);
-        WorkQueue<byte[]> failing = closing(WorkQueue.on(client(kind), path, DataCodec.bytes(), options));
-        closing(failing.consume(8, item -> {
-            throw new IllegalStateException("thrown by the test");
-        }));
-        awaitChildren(kind, path + "-state/waiters", 8);
-        closing(closing(WorkQueue.on(client(kind), path, DataCodec.bytes(), options))
-                .consume(1, item -> {}));
-        awaitChildren(kind, path + "-state/waiters", 9);
+    void failingConsumersLeaveTheRetryToAnother(BackEnd kind) throws Exception {
+        for (Duration backoff : List.of(Duration.ofMillis(20), Duration.ZERO)) {
+            String node = path + backoff.toMillis();
+            WorkQueueOptions<Object> options =
+                    WorkQueueOptions.DEFAULT.withMaxAttempts(7).withBackoff(backoff, backoff);
+            for (int i = 0; i < 2; i++) {
+                closing(closing(WorkQueue.on(client(kind), node, DataCodec.bytes(), options))
+                        .consume(8, item -> {
+                            throw new IllegalStateException("thrown by the test");
+                        }));
+            }
+            awaitChildren(kind, node + "-state/waiters", 16);
+            WorkQueue<byte[]> healthy = closing(WorkQueue.on(client(kind), node, DataCodec.bytes(), options));
+            closing(healthy.consume(1, item -> {}));
+            awaitChildren(kind, node + "-state/waiters", 17);
 
-        failing.put(bytes("mail"));
+            healthy.put(bytes("mail"));
 
-        await().atMost(LIMIT).until(() -> failing.size() == 0);
-        assertThat(failing.deadLetters()).isEmpty();
+            await().atMost(LIMIT).until(() -> healthy.size() == 0);
+            assertThat(healthy.deadLetters()).isEmpty();
+        }
     }
 
     @ParameterizedTest
