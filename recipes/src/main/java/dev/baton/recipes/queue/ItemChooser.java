@@ -103,15 +103,15 @@ final class ItemChooser implements QueueWatch.Target {
 
     // ---- choosing ----
 
-    /** Reserves the next item for this client, or returns null if the calls must wait. */
+    /** Reserves the next item for one of the given number of calls, or returns null if they must wait. */
     @Nullable
-    Choice reserveNext() {
+    Choice reserveNext(int calls) {
         index.advanceTo(clock.nowMillis());
         if (pauses > 0 || !watch.refresh(!index.hasFree()) || !mayClaim()) {
             return null;
         }
         index.restoreDeferredIfNoneFree();
-        WaitingLine.Turn turn = line.nextTurn();
+        WaitingLine.Turn turn = line.nextTurn(calls);
         if (turn == null) {
             return null;
         }
@@ -159,8 +159,8 @@ final class ItemChooser implements QueueWatch.Target {
     }
 
     /** See {@link WaitingLine#joinWith}. */
-    CompletableFuture<?> joinLineWith(WaitingLine.Carrier transaction) {
-        return line.joinWith(transaction);
+    CompletableFuture<?> joinLineWith(WaitingLine.Carrier transaction, int calls) {
+        return line.joinWith(transaction, calls);
     }
 
     // ---- a reserved item ----

@@ -26,9 +26,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -234,13 +234,13 @@ final class ItemClaim {
     // ---- settling: each method ends the claim, or fails with LockLostException if it is already gone ----
 
     /** Deletes the item. This transaction is a {@link WaitingLine.Carrier}. */
-    CompletableFuture<Optional<String>> ack(@Nullable String ticketPrefix) {
-        return removing(client.transaction()).start(ticketPrefix);
+    CompletableFuture<List<String>> ack(List<String> ticketPrefixes) {
+        return removing(client.transaction()).start(ticketPrefixes);
     }
 
     /** Deletes the item, and creates its successor or its dead letter. */
     CompletableFuture<?> replaceWith(Transaction creation) {
-        return removing(creation).start(null);
+        return removing(creation).start(List.of());
     }
 
     private Settlement removing(Transaction more) {
@@ -263,7 +263,8 @@ final class ItemClaim {
             ItemNote note = new ItemNote(choice.item(), choice.incarnation(), dueMillis, yielders);
             delay = delay.create(layout.pathOf(note), new byte[0]);
         }
-        return new Settlement(delay.setData(attemptsPath, last.encode()), delay, /* keepsItem= */ true).start(null);
+        return new Settlement(delay.setData(attemptsPath, last.encode()), delay, /* keepsItem= */ true)
+                .start(List.of());
     }
 
     /** Makes the item a dead letter without moving it. */
@@ -272,7 +273,7 @@ final class ItemClaim {
         Transaction parking = client.transaction().create(note, last.encode()).setData(attemptsPath, last.encode());
         // A full server may have room only for a tiny note.
         Transaction essential = client.transaction().create(note, last.brief().encode());
-        return new Settlement(parking, essential, /* keepsItem= */ true).start(null);
+        return new Settlement(parking, essential, /* keepsItem= */ true).start(List.of());
     }
 
     /** Returns the error for the caller of a failed settlement, given that of its last request. */
@@ -297,12 +298,13 @@ final class ItemClaim {
             this.essential = endWith(essentialChanges);
         }
 
-        CompletableFuture<Optional<String>> start(@Nullable String ticketPrefix) {
-            // Only the first attempt creates the ticket. If its reply is lost, the waiting line looks the ticket up.
+        CompletableFuture<List<String>> start(List<String> ticketPrefixes) {
+            // Only the first attempt creates the tickets. If its reply is lost, the waiting line looks them up.
             return Requests.retry(
                     client,
                     SETTLE_TIMEOUT,
-                    () -> mayBeHeld().thenCompose(held -> held ? send(sent ? null : ticketPrefix) : claimLost()));
+                    () -> mayBeHeld()
+                            .thenCompose(held -> held ? send(sent ? List.of() : ticketPrefixes) : claimLost()));
         }
 
         private CompletableFuture<Boolean> mayBeHeld() {
@@ -320,20 +322,21 @@ final class ItemClaim {
                             || stat.get().czxid() == node().stat().czxid());
         }
 
-        private CompletableFuture<Optional<String>> send(@Nullable String ticketPrefix) {
+        private CompletableFuture<List<String>> send(List<String> ticketPrefixes) {
             sent = true;
-            Transaction all = ticketPrefix == null
-                    ? whole
-                    : whole.create(layout.ticketPath(ticketPrefix), new byte[0], TicketStore.TICKET);
+            Transaction all = whole;
+            for (String prefix : ticketPrefixes) {
+                all = all.create(layout.ticketPath(prefix), new byte[0], TicketStore.TICKET);
+            }
             return commit(all, essential)
-                    .thenApply(done -> done.size() > whole.size()
-                            ? Optional.of(
-                                    ZnodePath.name(done.created(whole.size()).path()))
-                            : Optional.<String>empty())
+                    .thenApply(done -> IntStream.range(whole.size(), done.size())
+                            .mapToObj(ticket ->
+                                    ZnodePath.name(done.created(ticket).path()))
+                            .toList())
                     .exceptionallyCompose(error -> failed(CallbackFuture.unwrapped(error)));
         }
 
-        private CompletableFuture<Optional<String>> failed(Throwable error) {
+        private CompletableFuture<List<String>> failed(Throwable error) {
             outcomeUnknown |= Failures.isOutcomeUnknown(error);
             if (!(error instanceof NoNodeException missing)) {
                 return CompletableFuture.failedFuture(error);
@@ -342,7 +345,7 @@ final class ItemClaim {
                 // The session is alive, so an earlier attempt has deleted the holder's znode, unless an operator has.
                 return client.existsAsync(itemPath).thenCompose(item -> {
                     if (keepsItem || item.isEmpty()) {
-                        return CompletableFuture.completedFuture(Optional.empty());
+                        return CompletableFuture.completedFuture(List.of());
                     }
                     outcomeUnknown = false;
                     return claimLost();
@@ -355,7 +358,7 @@ final class ItemClaim {
                     : CompletableFuture.failedFuture(error);
         }
 
-        private CompletableFuture<Optional<String>> claimLost() {
+        private CompletableFuture<List<String>> claimLost() {
             ErrorContext context = Failures.context("process item", itemPath, client);
             return CompletableFuture.failedFuture(
                     outcomeUnknown

@@ -93,7 +93,7 @@ final class ItemDispatcher<T> {
     /** Pairs the waiting calls with free items. Runs whenever either may have changed. */
     private void choose() {
         while (calls.size() > 0) {
-            Choice choice = chooser.reserveNext();
+            Choice choice = chooser.reserveNext(calls.size());
             if (choice == null) {
                 break;
             }
@@ -212,11 +212,11 @@ final class ItemDispatcher<T> {
         /**
          * Removes the item.
          *
-         * @param takesNext whether the caller will immediately take another item, in which case the same transaction
-         *     can put it in the waiting line
+         * @param takesNext whether the caller takes another item without waiting for the result, in which case the same
+         *     transaction can put it in the waiting line
          */
         CompletableFuture<Void> ack(boolean takesNext) {
-            return settle(() -> takesNext ? chooser.joinLineWith(claim::ack) : claim.ack(null));
+            return settle(() -> takesNext ? chooser.joinLineWith(claim::ack, calls.size()) : claim.ack(List.of()));
         }
 
         /** Schedules a retry, or dead-letters the item if this was its last attempt. */

@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
@@ -41,10 +40,10 @@ final class WaitingLine {
         CompletableFuture<List<String>> list();
     }
 
-    /** A transaction that is sent anyway, and can create a ticket at no extra cost. */
+    /** A transaction that is sent anyway, and can create tickets at no extra cost. */
     interface Carrier {
-        /** Commits, with a ticket unless its prefix is null. Returns the ticket's name if a reply has it. */
-        CompletableFuture<Optional<String>> commit(@Nullable String ticketPrefix);
+        /** Commits, with a ticket for each prefix. Returns their names, or none if no reply has them. */
+        CompletableFuture<List<String>> commit(List<String> ticketPrefixes);
     }
 
     /** An item that this client may claim, and the ticket, if any, that the claim must delete. */
@@ -52,6 +51,9 @@ final class WaitingLine {
 
     private static final int OWN_TICKETS_MAX = 64;
     private static final int LOST_RACES_MAX = 3;
+
+    /** How many more free items than tickets make a backlog. */
+    private static final int BACKLOG_MIN = 16;
 
     // These two bound the length of a note's name.
     private static final int YIELDERS_MAX = 8;
@@ -79,6 +81,9 @@ final class WaitingLine {
 
         /** Whether this client is claiming an item with this ticket. */
         boolean inUse;
+
+        /** Whether so many claims have overtaken this ticket that the clients other than its owner ignore it. */
+        boolean leftBehind;
 
         boolean ignored;
         int overtaken;
@@ -116,10 +121,14 @@ final class WaitingLine {
     private int creating;
     private boolean closed;
 
+    /** The number of tickets that were created before their calls; see {@link #ticketsToCarry}. */
+    private int spares;
+
     // These are all deadlines, by nanoClock.
     private long contendedUntil;
     private long disabledUntil;
     private long claimEventsUntil;
+    private long quickUntil;
     private long lingerUntil;
     private long turnUntil;
 
@@ -147,6 +156,7 @@ final class WaitingLine {
         this.contendedUntil = nanoClock.getAsLong();
         this.disabledUntil = contendedUntil;
         this.claimEventsUntil = contendedUntil;
+        this.quickUntil = contendedUntil;
     }
 
     /** Returns the short form of the id of a ticket's owner. If two clients share it, they only yield together. */
@@ -179,8 +189,9 @@ final class WaitingLine {
             // exceeds the estimated number of consumers by more than two.
             int consumers = tickets.size() + index.get().claimCount() + 1;
             for (Ticket earlier : tickets.headMap(name).values()) {
-                if (!earlier.own && !claimYielders.contains(earlier.tag)) {
-                    earlier.ignored |= ++earlier.overtaken > consumers + 2;
+                if (!claimYielders.contains(earlier.tag) && ++earlier.overtaken > consumers + 2) {
+                    earlier.leftBehind = true;
+                    earlier.ignored |= !earlier.own;
                 }
             }
         }
@@ -231,9 +242,13 @@ final class WaitingLine {
 
     // ---- turns ----
 
-    /** Begins this client's next turn, or returns null if it must wait. The caller reserves the item in the index. */
+    /**
+     * Begins this client's next turn, or returns null if it must wait. The caller reserves the item in the index.
+     *
+     * @param calls the number of waiting calls
+     */
     @Nullable
-    Turn nextTurn() {
+    Turn nextTurn(int calls) {
         if (isInFuture(claimEventsUntil)) {
             return null;
         }
@@ -250,8 +265,8 @@ final class WaitingLine {
             }
         }
         // We have no place in line. Take the first item anyway if no other consumer is competing for it, or if tickets
-        // cannot be created at the moment.
-        boolean needsTicket = !ahead.isEmpty() || creating > 0 || isInFuture(contendedUntil);
+        // cannot be created at the moment. A call whose ticket is on its way waits for it, or it would be left over.
+        boolean needsTicket = !ahead.isEmpty() || creating >= calls || isInFuture(contendedUntil);
         String item = needsTicket && !isInFuture(disabledUntil) ? null : itemBehind(new ArrayList<>());
         return item == null ? null : new Turn(item, null);
     }
@@ -280,6 +295,7 @@ final class WaitingLine {
 
     /** Ends a turn. Its ticket keeps its place, unless a successful claim has deleted it. */
     void endTurn(@Nullable String ticketName, boolean lostRace) {
+        quickUntil = now() + LINGER_NANOS / 2;
         if (lostRace) {
             contendedUntil = now() + CONTENTION_NANOS;
         }
@@ -335,7 +351,7 @@ final class WaitingLine {
         if (!lingering) {
             lingerUntil = now() + LINGER_NANOS;
         }
-        lingering = !surplus.isEmpty() && !closed && isInFuture(lingerUntil);
+        lingering = !surplus.isEmpty() && !closed && isInFuture(lingerUntil) && !surplus.get(0).leftBehind;
         if (lingering) {
             wakeAt.accept(lingerUntil);
         } else {
@@ -385,18 +401,57 @@ final class WaitingLine {
         wakeAt.accept(now());
     }
 
-    /** Commits a transaction, and has it create a ticket if a call that begins now would need one. */
-    CompletableFuture<?> joinWith(Carrier transaction) {
-        if (closed || isInFuture(disabledUntil) || (index.get().hasFree() && !isInFuture(contendedUntil))) {
-            return transaction.commit(null);
+    /**
+     * Commits a transaction, and has it create the ticket that a call needs which begins now.
+     *
+     * @param calls the number of calls that are already waiting
+     */
+    CompletableFuture<?> joinWith(Carrier transaction, int calls) {
+        List<String> prefixes =
+                Stream.generate(this::nextPrefix).limit(ticketsToCarry(calls)).toList();
+        if (prefixes.isEmpty()) {
+            return transaction.commit(prefixes);
         }
-        return transaction.commit(nextPrefix()).whenComplete((name, error) -> {
-            if (error == null && name.isPresent()) {
-                created(name.get());
+        creating += prefixes.size();
+        return transaction.commit(prefixes).whenComplete((names, error) -> {
+            creating -= prefixes.size();
+            if (error == null && !names.isEmpty()) {
+                names.forEach(this::created);
             } else {
                 findOwnTickets();
+                wakeAt.accept(now());
             }
         });
+    }
+
+    /**
+     * Returns how many tickets an acknowledgement creates. A call that has to wait for its ticket needs two round trips.
+     * So while this client works off a contended backlog, it stays ahead with spare tickets: the call uses an existing
+     * one, and the acknowledgement replaces it.
+     */
+    private int ticketsToCarry(int calls) {
+        if (closed || isInFuture(disabledUntil)) {
+            return 0;
+        }
+        int idle = (int) tickets.values().stream().filter(Ticket::isIdle).count();
+        spares = Math.max(0, Math.min(spares, idle + creating - calls)); // some may have been used or deleted
+        boolean contended = isInFuture(contendedUntil);
+        int free = index.get().free().size();
+        // The others leave an item to each ticket, and an unused one costs a write. So a spare needs many items, and
+        // handlers that return before it would be deleted.
+        if (contended && free >= tickets.size() + BACKLOG_MIN && isInFuture(quickUntil)) {
+            lingering = false;
+            if (idle > calls || spares >= OWN_TICKETS_MAX) {
+                return 1;
+            }
+            spares++;
+            return 2;
+        }
+        if (spares > 0) {
+            spares--;
+            return 0;
+        }
+        return contended || free == 0 ? 1 : 0;
     }
 
     /** The prefix has a local counter, which keeps names unique after the server's sequence number reaches its limit. */

@@ -53,6 +53,19 @@ public final class WorkQueueConsumer implements AutoCloseable {
     /** Whether a shutdown has interrupted the handlers, or is about to. */
     private volatile boolean aborted;
 
+    /**
+     * How a thread's item leaves this consumer.
+     *
+     * @param settled completes when the item is settled or released, and never fails
+     * @param overlaps whether the next item may be claimed before that. Only an acknowledgement allows it, because after
+     *     a failure or a release, the same item may be the next one
+     */
+    private record Outcome(CompletableFuture<Void> settled, boolean overlaps) {
+        static Outcome none() {
+            return new Outcome(CompletableFuture.completedFuture(null), /* overlaps= */ false);
+        }
+    }
+
     <T> WorkQueueConsumer(
             RecipeContext context,
             String path,
@@ -107,13 +120,14 @@ public final class WorkQueueConsumer implements AutoCloseable {
     }
 
     private <T> void run(ItemDispatcher<T> source, ItemHandler<T> handler) {
-        CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
+        Outcome previous = Outcome.none();
         try {
             while (!isClosed()) {
                 try {
-                    WorkItem<T> item = takeAfter(settled, source);
+                    WorkItem<T> item = takeAfter(previous, source);
                     if (item != null) {
-                        settled = process(item, handler);
+                        previous =
+                                awaitStart(item, previous) ? process(item, handler) : releaseUnstarted(item, previous);
                     }
                 } catch (InterruptedException e) {
                     // Only close() stops a consumer, so keep running. Any other interrupt was meant for a handler that
@@ -121,7 +135,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
                     LOG.debug("a consumer thread was interrupted path={} closed={}", path, isClosed());
                 }
             }
-            settled.join();
+            previous.settled().join();
         } finally {
             running.countDown();
             if (running.getCount() == 0) {
@@ -130,14 +144,19 @@ public final class WorkQueueConsumer implements AutoCloseable {
         }
     }
 
-    /** Takes an item once the previous one is settled. Returns null if that fails or the consumer is closed. */
-    private <T> @Nullable WorkItem<T> takeAfter(CompletableFuture<Void> settled, ItemDispatcher<T> source)
+    /**
+     * Takes an item once the previous one is settled, or in the same round trip as its acknowledgement. Returns null if
+     * that fails or the consumer is closed.
+     */
+    private <T> @Nullable WorkItem<T> takeAfter(Outcome previous, ItemDispatcher<T> source)
             throws InterruptedException {
+        CompletableFuture<Void> ready =
+                previous.overlaps() ? CompletableFuture.completedFuture(null) : previous.settled();
         // The event loop goes from one step to the next, so that this thread is woken only once for each item.
         // Cancelling the take cancels only the empty stage between them, and not the settlement.
         CompletableFuture<Optional<WorkItem<T>>> take = context.callNow(
                 () -> Futures.composed(
-                        settled.thenRunAsync(() -> {}, context::runOnLoop),
+                        ready.thenRunAsync(() -> {}, context::runOnLoop),
                         done -> source.take(FOREVER, /* forHandler= */ true)),
                 late -> late.ifPresent(WorkItem::release));
         takes.add(take);
@@ -154,11 +173,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
         }
     }
 
-    /** Runs the handler. The future completes when the item is settled or released, and never fails. */
-    private <T> CompletableFuture<Void> process(WorkItem<T> item, ItemHandler<T> handler) {
-        if (!awaitLease(item)) {
-            return release(item);
-        }
+    /** Runs the handler, and begins to settle or release its item. */
+    private <T> Outcome process(WorkItem<T> item, ItemHandler<T> handler) {
         activeItems.add(item);
         if (aborted) {
             item.stop(); // abortHandlers() may have run before it could see this item
@@ -166,7 +182,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         if (handler instanceof TransactionalHandler transactional) {
             item.beginDeferral(transactional);
         }
-        AtomicReference<CompletableFuture<Void>> finishedInTrace = new AtomicReference<>();
+        AtomicReference<Outcome> finishedInTrace = new AtomicReference<>();
         Throwable failure = null;
         try {
             if (handler instanceof TracedHandler traced) {
@@ -177,12 +193,12 @@ public final class WorkQueueConsumer implements AutoCloseable {
         } catch (Throwable e) {
             failure = e;
         }
-        CompletableFuture<Void> finished = finishedInTrace.get();
+        Outcome finished = finishedInTrace.get();
         return finished != null ? finished : finish(item, failure);
     }
 
     /** Logs how the handler has ended, and settles or releases its item. */
-    private CompletableFuture<Void> finish(WorkItem<?> item, @Nullable Throwable failure) {
+    private Outcome finish(WorkItem<?> item, @Nullable Throwable failure) {
         // Neither the exception nor the interrupt flag tells whether a shutdown has cut the work short, because the
         // handler may have swallowed both. A closing client also makes isHeld() false before the interrupt arrives.
         boolean cutShort = aborted || context.isClosing();
@@ -204,16 +220,16 @@ public final class WorkQueueConsumer implements AutoCloseable {
                     "a handler was interrupted by the shutdown; its item will be redelivered, and the attempt does not count item={}",
                     item,
                     failure);
-            return release(item);
+            return new Outcome(release(item), /* overlaps= */ false);
         }
         return settle(item, failure);
     }
 
     /**
-     * Waits until the item's lease is long enough to start a handler. Returns false if the session is lost or the
-     * consumer is closed first.
+     * Waits until the previous item is settled, and this one's lease is long enough to start a handler. Returns false if
+     * the session is lost or the consumer is closed first.
      */
-    private boolean awaitLease(WorkItem<?> item) {
+    private boolean awaitStart(WorkItem<?> item, Outcome previous) {
         long warnAtNanos = System.nanoTime() + client.sessionTimeout().toNanos();
         while (true) {
             // Clear any stale interrupt before checking isClosed(). A later interrupt comes from close(), and must
@@ -224,10 +240,12 @@ public final class WorkQueueConsumer implements AutoCloseable {
                     || client.state().isFinal()) {
                 return false;
             }
-            if (item.hasLeaseForHandler()) {
+            // Replies arrive in order, so the previous acknowledgement is still open only if it had to be retried.
+            boolean hasLease = item.hasLeaseForHandler();
+            if (hasLease && previous.settled().isDone()) {
                 return true;
             }
-            if (System.nanoTime() - warnAtNanos > 0) {
+            if (!hasLease && System.nanoTime() - warnAtNanos > 0) {
                 takeFailures.warn("cannot start a handler, because writes are too slow to renew the session lease;"
                         + " reduce the load or raise the session timeout");
             }
@@ -258,7 +276,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
     }
 
     /** Acknowledges or fails an item whose handler has run its course. */
-    private CompletableFuture<Void> settle(WorkItem<?> item, @Nullable Throwable failure) {
+    private Outcome settle(WorkItem<?> item, @Nullable Throwable failure) {
         boolean last = !item.hasEnded() && item.attempt() >= options.maxAttempts();
         if (failure != null) {
             String attempt = RetryBackoff.describeAttempt(item.attempt(), options.maxAttempts());
@@ -272,9 +290,9 @@ public final class WorkQueueConsumer implements AutoCloseable {
         }
         if (item.hasEnded()) {
             // The handler has already acknowledged, failed, postponed or released the item.
-            return CompletableFuture.completedFuture(null);
+            return Outcome.none();
         }
-        return CallbackFuture.awaited(
+        CompletableFuture<Void> settled = CallbackFuture.awaited(
                         failure == null ? item.ackAsync(!isClosed()) : item.failAsync(failure, /* reported= */ last))
                 .exceptionally(error -> {
                     LOG.warn(
@@ -285,6 +303,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
                             error);
                     return null;
                 });
+        return new Outcome(settled, /* overlaps= */ failure == null);
     }
 
     private String consequenceOfFailure(WorkItem<?> item) {
@@ -305,6 +324,10 @@ public final class WorkQueueConsumer implements AutoCloseable {
         Futures.forward(CallbackFuture.awaited(item.releaseAsync()), released);
         context.onTimeout(released, OpenClaims.releaseTimeout(client), () -> released.complete(null));
         return released;
+    }
+
+    private Outcome releaseUnstarted(WorkItem<?> item, Outcome previous) {
+        return new Outcome(CompletableFuture.allOf(previous.settled(), release(item)), /* overlaps= */ false);
     }
 
     /** Returns the path of the queue. */

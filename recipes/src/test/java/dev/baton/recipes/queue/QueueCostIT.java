@@ -13,6 +13,7 @@ import dev.baton.testing.harness.OnBackEnds;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -68,6 +69,29 @@ class QueueCostIT extends RecipeSuite {
 
         awaitChildren(kind, path, 0);
         assertThat(writes.get() / (double) ITEMS).isBetween(2.0, 3.5);
+    }
+
+    /** The next call begins before the acknowledgement has brought its ticket, and must not create another one. */
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void onANearlyEmptyQueueAnItemCostsItsClaimAndItsAcknowledgement(BackEnd kind) throws Exception {
+        int items = 20;
+        WorkQueue<String> producer = WorkQueue.on(observer(kind), path, DataCodec.utf8());
+        Semaphore handled = new Semaphore(0);
+        for (int i = 0; i < 2; i++) {
+            closing(closing(WorkQueue.on(countingClient(kind), path, DataCodec.utf8()))
+                    .consume(2, item -> handled.release()));
+        }
+        awaitChildren(kind, path + "-state/waiters", 4);
+        writes.set(0);
+
+        for (int i = 0; i < items; i++) {
+            producer.put("item");
+            handled.acquire();
+        }
+
+        awaitChildren(kind, path, 0);
+        assertThat(writes.get() / (double) items).isBetween(1.8, 2.4);
     }
 
     @ParameterizedTest

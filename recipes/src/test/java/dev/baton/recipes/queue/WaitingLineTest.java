@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -84,7 +83,7 @@ class WaitingLineTest {
     }
 
     private Turn takeTurn() {
-        Turn turn = line.nextTurn();
+        Turn turn = line.nextTurn(1);
         assertThat(turn).isNotNull();
         index.setReserved(turn.item(), true);
         return turn;
@@ -103,10 +102,34 @@ class WaitingLineTest {
                 .toList();
     }
 
-    private void acknowledge() {
-        line.joinWith(prefix -> CompletableFuture.completedFuture(
-                        Optional.ofNullable(prefix).map(server::add)))
+    /** Acknowledges an item, and returns the number of tickets that this has created. */
+    private int acknowledge() {
+        int before = server.creations;
+        line.joinWith(
+                        prefixes -> CompletableFuture.completedFuture(
+                                prefixes.stream().map(server::add).toList()),
+                        0)
                 .join();
+        return server.creations - before;
+    }
+
+    /** Claims the next item, and returns it. */
+    private String claim() {
+        Turn turn = takeTurn();
+        beginsClaim(turn.ticket(), turn.item());
+        endsClaim(turn.item());
+        line.endTurn(turn.ticket(), /* lostRace= */ false);
+        return turn.item();
+    }
+
+    /** Puts items into a queue that has another consumer, and claims the first. */
+    private void contendFor(int items) {
+        for (int i = 0; i < items; i++) {
+            put("item" + (100 + i));
+        }
+        endsClaim("other");
+        line.adjust(1, true);
+        claim();
     }
 
     @Test
@@ -129,13 +152,13 @@ class WaitingLineTest {
         joins("y");
         line.adjust(2, true);
         put("a");
-        assertThat(line.nextTurn()).isNull();
+        assertThat(line.nextTurn(1)).isNull();
 
         put("b", "c", "d", "e");
 
         assertThat(takeTurn()).isEqualTo(new Turn("b", server.tickets.get(1)));
         assertThat(takeTurn()).isEqualTo(new Turn("d", server.tickets.get(3)));
-        assertThat(line.nextTurn()).isNull();
+        assertThat(line.nextTurn(1)).isNull();
     }
 
     @Test
@@ -145,7 +168,7 @@ class WaitingLineTest {
         put("a", "b");
 
         beginsClaim(rival, "a");
-        assertThat(line.nextTurn()).isNull();
+        assertThat(line.nextTurn(1)).isNull();
         endsClaim("a");
 
         assertThat(takeTurn().item()).isEqualTo("b");
@@ -168,7 +191,7 @@ class WaitingLineTest {
         joins("dead");
         put("a");
         line.adjust(1, true);
-        assertThat(line.nextTurn()).isNull();
+        assertThat(line.nextTurn(1)).isNull();
 
         assertThat(sleep()).isEqualTo(Duration.ofMillis(500));
         line.adjust(1, true);
@@ -185,7 +208,7 @@ class WaitingLineTest {
         put("a");
         line.adjust(1, true);
 
-        assertThat(line.nextTurn()).isNull();
+        assertThat(line.nextTurn(1)).isNull();
     }
 
     @Test
@@ -233,7 +256,7 @@ class WaitingLineTest {
 
         line.adjust(64, true);
 
-        assertThat(line.nextTurn()).isNull();
+        assertThat(line.nextTurn(1)).isNull();
         assertThat(server.tickets).isEqualTo(before);
         put("b");
         assertThat(takeTurn()).isEqualTo(new Turn("b", before.get(0)));
@@ -243,7 +266,7 @@ class WaitingLineTest {
     void aRetryThatNobodyTakesReturnsToItsYielder() {
         line.adjust(1, true);
         putRetry("a", "me");
-        assertThat(line.nextTurn()).isNull();
+        assertThat(line.nextTurn(1)).isNull();
 
         index.advanceTo(index.firstScheduled().dueMillis());
 
@@ -278,7 +301,7 @@ class WaitingLineTest {
 
         put("b");
 
-        assertThat(line.nextTurn()).isNull();
+        assertThat(line.nextTurn(1)).isNull();
     }
 
     @Test
@@ -323,7 +346,7 @@ class WaitingLineTest {
     void inAContendedQueueTheAcknowledgementBringsTheNextTicket() {
         put("a", "b");
         endsClaim("a");
-        assertThat(line.nextTurn()).isNull();
+        assertThat(line.nextTurn(1)).isNull();
 
         acknowledge();
 
@@ -331,11 +354,72 @@ class WaitingLineTest {
     }
 
     @Test
+    void aCallWaitsForTheTicketThatItsAcknowledgementBrings() {
+        var unused = line.joinWith(prefixes -> new CompletableFuture<>(), 0);
+        put("a", "b");
+
+        line.adjust(1, true);
+
+        assertThat(server.creations).isZero();
+        assertThat(line.nextTurn(1)).isNull();
+        assertThat(line.nextTurn(2)).isEqualTo(new Turn("a", null));
+    }
+
+    @Test
+    void inAContendedBacklogACallFindsASpareTicketAndTheLastOneIsUsedUp() {
+        contendFor(20);
+        assertThat(acknowledge()).isEqualTo(2);
+        claim();
+
+        for (int i = 2; i < 20; i++) {
+            boolean hasSpare = !server.tickets.isEmpty();
+            assertThat(hasSpare).as("before item %d", i).isEqualTo(i < 5);
+            acknowledge();
+            assertThat(claim()).isEqualTo("item" + (100 + i));
+        }
+
+        assertThat(server.creations).isEqualTo(20);
+    }
+
+    @Test
+    void aSlowHandlerLosesItsSpareTicketAndGetsNoOther() {
+        contendFor(100);
+        acknowledge();
+        claim();
+        line.adjust(0, true);
+        assertThat(server.tickets).hasSize(1);
+
+        sleep();
+        line.adjust(0, true);
+
+        assertThat(server.tickets).isEmpty();
+        assertThat(acknowledge()).isOne();
+    }
+
+    @Test
+    void aSpareTicketThatTheOthersHaveLeftBehindIsDeleted() {
+        contendFor(100);
+        acknowledge();
+        claim();
+
+        for (int i = 0; i < 10; i++) {
+            beginsClaim(joins("busy"), "b" + i);
+            endsClaim("b" + i);
+            index.setClaim("b" + i, false);
+        }
+        line.adjust(0, true);
+
+        assertThat(server.tickets).isEmpty();
+    }
+
+    @Test
     void ticketsWhoseRepliesWereLostAreUsed() {
-        line.joinWith(prefix -> {
-                    server.add(prefix);
-                    return CompletableFuture.completedFuture(Optional.empty());
-                })
+        line.joinWith(
+                        prefixes -> {
+                            prefixes.forEach(server::add);
+                            return CompletableFuture.completedFuture(List.of());
+                        },
+                        0)
                 .join();
         put("a");
         assertThat(takeTurn().ticket()).isEqualTo(server.tickets.get(0));

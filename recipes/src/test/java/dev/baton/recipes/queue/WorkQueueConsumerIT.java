@@ -230,6 +230,93 @@ class WorkQueueConsumerIT extends RecipeSuite {
         link.heal();
     }
 
+    /** Starts one handler, which gets no replies from the moment it has processed the first of three items. */
+    private WorkQueueConsumer consumeUntilRepliesStop(BackEnd kind, FaultProxy link, Queue<String> processed)
+            throws Exception {
+        WorkQueue.on(observer(kind), path, DataCodec.bytes()).putAll(items(3));
+        WorkQueueConsumer consumer = closing(closing(WorkQueue.on(client(link, LONG_SESSION), path, DataCodec.bytes()))
+                .consume(item -> {
+                    if (processed.isEmpty()) {
+                        link.hold(Direction.TO_CLIENT);
+                    }
+                    processed.add(text(item.value()) + " on attempt " + item.attempt());
+                }));
+        awaitChildren(kind, path, 2);
+        awaitChildren(kind, path + "-claims", 2); // the claim and the holder's znode of the second item
+        return consumer;
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void theNextClaimIsSentWithTheAcknowledgementAndCostsNoAttemptIfBothRepliesAreLost(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        Queue<String> processed = new ConcurrentLinkedQueue<>();
+        consumeUntilRepliesStop(kind, link, processed);
+        assertThat(processed).containsExactly("0 on attempt 1");
+
+        link.cut();
+        link.heal();
+
+        awaitChildren(kind, path, 0);
+        assertThat(processed).containsExactly("0 on attempt 1", "1 on attempt 1", "2 on attempt 1");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void closeGivesBackTheItemThatWasClaimedWithTheAcknowledgement(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        Queue<String> processed = new ConcurrentLinkedQueue<>();
+        CompletableFuture<Void> closed =
+                consumeUntilRepliesStop(kind, link, processed).closeAsync(LIMIT);
+
+        link.heal();
+
+        get(closed);
+        awaitChildren(kind, path + "-claims", 0);
+        assertThat(processed).hasSize(1);
+        WorkItem<byte[]> next =
+                closing(WorkQueue.on(client(kind), path, DataCodec.bytes())).take(LIMIT);
+        assertThat(text(next.value())).isEqualTo("1");
+        assertThat(next.attempt()).isOne();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void noHandlerStartsBeforeALostAcknowledgementHasBeenRepeated(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, LONG_SESSION);
+        WorkQueue<byte[]> producer = WorkQueue.on(observer(kind), path, DataCodec.bytes());
+        producer.putAll(items(5));
+        Queue<Integer> sizes = new ConcurrentLinkedQueue<>();
+
+        closing(closing(WorkQueue.on(client, path, DataCodec.bytes())).consume(item -> {
+            sizes.add(producer.size());
+            link.cutAfterBytes(Direction.TO_SERVER, 1);
+        }));
+
+        awaitChildren(kind, path, 0);
+        assertThat(sizes).containsExactly(5, 4, 3, 2, 1);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void anImmediateRetryComesBeforeTheNextItem(BackEnd kind) throws Exception {
+        WorkQueueOptions<Object> options = WorkQueueOptions.DEFAULT.withBackoff(Duration.ZERO, Duration.ZERO);
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.bytes(), options));
+        queue.putAll(items(2));
+        Queue<String> processed = new ConcurrentLinkedQueue<>();
+
+        closing(queue.consume(item -> {
+            processed.add(text(item.value()));
+            if (item.attempt() == 1) {
+                throw new IllegalStateException("thrown by the test");
+            }
+        }));
+
+        awaitChildren(kind, path, 0);
+        assertThat(processed).containsExactly("0", "0", "1", "1");
+    }
+
     @ParameterizedTest
     @OnBackEnds
     void closeInterruptsAHandlerAfterTheTimeoutAndReleasesItsItem(BackEnd kind) throws Exception {
