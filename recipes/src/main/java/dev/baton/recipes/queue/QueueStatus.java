@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  *     for lack of room
  * @param claimed the number of items that consumers hold
  * @param idleConsumers the number of consumers that wait for an item, up to 64 for each queue object. Curator's
- *     consumers are not included
+ *     consumers are not included. During a backlog, handlers that are about to finish may be counted too
  * @param delayed the number of items that are not due yet, because of a delay or a backoff
  * @param oldest when the oldest item that is not delayed was added, by the server's clock
  * @param deadLetters the number of dead letters
