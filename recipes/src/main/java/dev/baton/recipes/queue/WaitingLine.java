@@ -441,7 +441,8 @@ final class WaitingLine {
         // handlers that return before it would be deleted.
         if (contended && free >= tickets.size() + BACKLOG_MIN && isInFuture(quickUntil)) {
             lingering = false;
-            if (idle > calls || spares >= OWN_TICKETS_MAX) {
+            // Each acknowledgement in flight is replacing a spare, even if its call has not begun yet.
+            if (spares > creating || spares >= OWN_TICKETS_MAX) {
                 return 1;
             }
             spares++;

@@ -382,6 +382,25 @@ class WaitingLineTest {
     }
 
     @Test
+    void acknowledgementsThatOverlapDoNotCountOnTheSameSpareTicket() {
+        contendFor(100);
+        acknowledge();
+        claim();
+        List<Integer> carried = new ArrayList<>();
+
+        for (int i = 0; i < 2; i++) {
+            var unused = line.joinWith(
+                    prefixes -> {
+                        carried.add(prefixes.size());
+                        return new CompletableFuture<>();
+                    },
+                    0);
+        }
+
+        assertThat(carried).containsExactly(1, 2);
+    }
+
+    @Test
     void aSlowHandlerLosesItsSpareTicketAndGetsNoOther() {
         contendFor(100);
         acknowledge();
