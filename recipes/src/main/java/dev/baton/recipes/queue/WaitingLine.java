@@ -326,6 +326,8 @@ final class WaitingLine {
                 idle.add(ticket);
             } else if (firstRival == null && ticket.isRival()) {
                 firstRival = ticket;
+            } else if (ticket.inUse && spares > 0) {
+                lingering = false; // a spare is not needed before this claim has returned, however long that takes
             }
         }
         deleteSurplus(idle.subList(Math.min(calls, idle.size()), idle.size()));

@@ -401,6 +401,19 @@ class WaitingLineTest {
     }
 
     @Test
+    void aSpareTicketOutlastsASlowClaim() {
+        contendFor(100);
+        acknowledge();
+        takeTurn();
+        line.adjust(0, true);
+
+        sleep();
+        line.adjust(0, true);
+
+        assertThat(server.tickets).hasSize(2);
+    }
+
+    @Test
     void aSlowHandlerLosesItsSpareTicketAndGetsNoOther() {
         contendFor(100);
         acknowledge();
