@@ -7,7 +7,6 @@ import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
-import dev.baton.recipes.internal.node.RetryBackoff;
 import dev.baton.recipes.queue.ClaimOutcome.Failed;
 import dev.baton.recipes.queue.ClaimOutcome.Lost;
 import dev.baton.wire.path.ZnodePath;
@@ -104,15 +103,15 @@ final class ItemChooser implements QueueWatch.Target {
 
     // ---- choosing ----
 
-    /** Reserves the next item for this client, or returns null if the calls must wait. */
+    /** Reserves the next item for one of the given number of calls, or returns null if they must wait. */
     @Nullable
-    Choice reserveNext() {
+    Choice reserveNext(int calls) {
         index.advanceTo(clock.nowMillis());
         if (pauses > 0 || !watch.refresh(!index.hasFree()) || !mayClaim()) {
             return null;
         }
         index.restoreDeferredIfNoneFree();
-        WaitingLine.Turn turn = line.nextTurn();
+        WaitingLine.Turn turn = line.nextTurn(calls);
         if (turn == null) {
             return null;
         }
@@ -160,8 +159,8 @@ final class ItemChooser implements QueueWatch.Target {
     }
 
     /** See {@link WaitingLine#joinWith}. */
-    CompletableFuture<?> joinLineWith(WaitingLine.Carrier transaction) {
-        return line.joinWith(transaction);
+    CompletableFuture<?> joinLineWith(WaitingLine.Carrier transaction, int calls) {
+        return line.joinWith(transaction, calls);
     }
 
     // ---- a reserved item ----
@@ -221,11 +220,9 @@ final class ItemChooser implements QueueWatch.Target {
         index.setItem(choice.item(), false);
     }
 
-    /** Lets the other consumers, if there are any, go first when an item that has failed here is due again. */
-    void yieldRetry(Choice choice, long dueMillis) {
-        if (line.hasOtherConsumers()) {
-            index.yieldUntil(choice.item(), dueMillis + RetryBackoff.YIELD_MILLIS);
-        }
+    /** See {@link WaitingLine#yieldersAfterFailure}. */
+    List<String> yieldersAfterFailure(List<String> earlier) {
+        return line.yieldersAfterFailure(earlier);
     }
 
     void unreserve(Choice choice) {

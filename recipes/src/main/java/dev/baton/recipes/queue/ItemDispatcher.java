@@ -14,6 +14,7 @@ import dev.baton.recipes.queue.ClaimOutcome.Taken;
 import dev.baton.recipes.queue.ItemChooser.Choice;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -92,7 +93,7 @@ final class ItemDispatcher<T> {
     /** Pairs the waiting calls with free items. Runs whenever either may have changed. */
     private void choose() {
         while (calls.size() > 0) {
-            Choice choice = chooser.reserveNext();
+            Choice choice = chooser.reserveNext(calls.size());
             if (choice == null) {
                 break;
             }
@@ -211,11 +212,11 @@ final class ItemDispatcher<T> {
         /**
          * Removes the item.
          *
-         * @param takesNext whether the caller will immediately take another item, in which case the same transaction
-         *     can put it in the waiting line
+         * @param takesNext whether the caller takes another item without waiting for the result, in which case the same
+         *     transaction can put it in the waiting line
          */
         CompletableFuture<Void> ack(boolean takesNext) {
-            return settle(() -> takesNext ? chooser.joinLineWith(claim::ack) : claim.ack(null));
+            return settle(() -> takesNext ? chooser.joinLineWith(claim::ack, calls.size()) : claim.ack(List.of()));
         }
 
         /** Schedules a retry, or dead-letters the item if this was its last attempt. */
@@ -225,9 +226,10 @@ final class ItemDispatcher<T> {
                 return settle(() -> deadLetters.add(claim, failed, reported));
             }
             Duration backoff = options.backoff(failed.count());
-            long dueMillis = clock.dueMillisAfter(backoff);
-            chooser.yieldRetry(choice, dueMillis);
-            return settle(() -> claim.retryAt(backoff.isZero() ? 0 : dueMillis, failed));
+            List<String> yielders = chooser.yieldersAfterFailure(claim.earlierYielders());
+            long dueMillis = backoff.isZero() ? clock.nowMillis() : clock.dueMillisAfter(backoff);
+            boolean immediate = backoff.isZero() && yielders.isEmpty();
+            return settle(() -> claim.retryAt(immediate ? 0 : dueMillis, yielders, failed));
         }
 
         /** Replaces the item with another one. */

@@ -10,19 +10,20 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps consumers from racing for the same item. Each call that wants an item has a ticket, which is an ephemeral
  * sequential znode, and the n-th ticket gets the n-th free item. A claim deletes its ticket in the same transaction,
  * and new tickets and items are appended at the end, so the pairing is stable and clients agree on it even if some of
- * them lag behind.
+ * them lag behind. The retry of a failed item passes over the tickets of the clients on which it has failed, which keep
+ * their places.
  *
  * <p>Tickets are only an optimization. The claim alone decides who holds an item, so it is safe to ignore the ticket of
  * an unresponsive client. This class has no I/O or clock of its own, and is not thread-safe.
@@ -39,10 +40,10 @@ final class WaitingLine {
         CompletableFuture<List<String>> list();
     }
 
-    /** A transaction that is sent anyway, and can create a ticket at no extra cost. */
+    /** A transaction that is sent anyway, and can create tickets at no extra cost. */
     interface Carrier {
-        /** Commits, with a ticket unless its prefix is null. Returns the ticket's name if a reply has it. */
-        CompletableFuture<Optional<String>> commit(@Nullable String ticketPrefix);
+        /** Commits, with a ticket for each prefix. Returns their names, or none if no reply has them. */
+        CompletableFuture<List<String>> commit(List<String> ticketPrefixes);
     }
 
     /** An item that this client may claim, and the ticket, if any, that the claim must delete. */
@@ -50,6 +51,13 @@ final class WaitingLine {
 
     private static final int OWN_TICKETS_MAX = 64;
     private static final int LOST_RACES_MAX = 3;
+
+    /** How many more free items than tickets make a backlog. */
+    private static final int BACKLOG_MIN = 16;
+
+    // These two bound the length of a note's name.
+    private static final int YIELDERS_MAX = 8;
+    private static final int TAG_LENGTH = 6;
 
     /** How long a free item is reserved for the client that is first in line for it. */
     private static final long TURN_NANOS = Duration.ofMillis(500).toNanos();
@@ -68,10 +76,14 @@ final class WaitingLine {
 
     private static final class Ticket {
         final String name;
+        final String tag;
         final boolean own;
 
         /** Whether this client is claiming an item with this ticket. */
         boolean inUse;
+
+        /** Whether so many claims have overtaken this ticket that the clients other than its owner ignore it. */
+        boolean leftBehind;
 
         boolean ignored;
         int overtaken;
@@ -79,6 +91,7 @@ final class WaitingLine {
 
         Ticket(String name, boolean own) {
             this.name = name;
+            this.tag = tagOf(name);
             this.own = own;
         }
 
@@ -96,6 +109,7 @@ final class WaitingLine {
     }
 
     private final String owner;
+    private final String tag;
     private final Store store;
     private final Supplier<QueueIndex> index;
     private final LongSupplier nanoClock;
@@ -107,12 +121,19 @@ final class WaitingLine {
     private int creating;
     private boolean closed;
 
+    /** The number of tickets that were created before their calls; see {@link #ticketsToCarry}. */
+    private int spares;
+
     // These are all deadlines, by nanoClock.
     private long contendedUntil;
     private long disabledUntil;
     private long claimEventsUntil;
+    private long quickUntil;
     private long lingerUntil;
     private long turnUntil;
+
+    /** The yielders of the item whose claim is being reported. */
+    private List<String> claimYielders = List.of();
 
     private boolean lingering;
     private @Nullable Ticket awaited;
@@ -127,6 +148,7 @@ final class WaitingLine {
      */
     WaitingLine(String id, Store store, Supplier<QueueIndex> index, LongSupplier nanoClock, LongConsumer wakeAt) {
         this.owner = id + "-";
+        this.tag = tagOf(owner);
         this.store = store;
         this.index = index;
         this.nanoClock = nanoClock;
@@ -134,6 +156,12 @@ final class WaitingLine {
         this.contendedUntil = nanoClock.getAsLong();
         this.disabledUntil = contendedUntil;
         this.claimEventsUntil = contendedUntil;
+        this.quickUntil = contendedUntil;
+    }
+
+    /** Returns the short form of the id of a ticket's owner. If two clients share it, they only yield together. */
+    private static String tagOf(String ticketName) {
+        return ticketName.substring(0, Math.min(TAG_LENGTH, Math.max(0, ticketName.indexOf('-'))));
     }
 
     private long now() {
@@ -161,7 +189,10 @@ final class WaitingLine {
             // exceeds the estimated number of consumers by more than two.
             int consumers = tickets.size() + index.get().claimCount() + 1;
             for (Ticket earlier : tickets.headMap(name).values()) {
-                earlier.ignored |= !earlier.own && ++earlier.overtaken > consumers + 2;
+                if (!claimYielders.contains(earlier.tag) && ++earlier.overtaken > consumers + 2) {
+                    earlier.leftBehind = true;
+                    earlier.ignored |= !earlier.own;
+                }
             }
         }
     }
@@ -180,6 +211,7 @@ final class WaitingLine {
             }
         } else if (!index.get().isClaimed(held)) {
             claimEventsUntil = now() + TURN_NANOS;
+            claimYielders = index.get().yieldersOf(held);
         }
     }
 
@@ -188,34 +220,82 @@ final class WaitingLine {
         return isInFuture(contendedUntil) || tickets.values().stream().anyMatch(Ticket::isRival);
     }
 
+    /**
+     * Returns the clients that let the others go first when an item that has just failed here is due again. The result
+     * is stored in the item's {@link ItemNote}, so that all clients pass over the same tickets.
+     *
+     * @param earlier the clients that have left the failed attempt to others
+     */
+    List<String> yieldersAfterFailure(List<String> earlier) {
+        if (!hasOtherConsumers()) {
+            return List.of();
+        }
+        // Two broken clients must not pass the item back and forth while a third one is waiting. Once it has failed on
+        // all waiting clients, a new round begins.
+        boolean untried =
+                tickets.values().stream().anyMatch(ticket -> ticket.isRival() && !earlier.contains(ticket.tag));
+        return Stream.concat(Stream.of(tag), untried ? earlier.stream() : Stream.empty())
+                .distinct()
+                .limit(YIELDERS_MAX)
+                .toList();
+    }
+
     // ---- turns ----
 
-    /** Begins this client's next turn, or returns null if it must wait. The caller reserves the item in the index. */
+    /**
+     * Begins this client's next turn, or returns null if it must wait. The caller reserves the item in the index.
+     *
+     * @param calls the number of waiting calls
+     */
     @Nullable
-    Turn nextTurn() {
+    Turn nextTurn(int calls) {
         if (isInFuture(claimEventsUntil)) {
             return null;
         }
-        int ahead = 0;
+        List<Ticket> ahead = new ArrayList<>();
         for (Ticket ticket : tickets.values()) {
             if (ticket.isIdle()) {
-                String item = index.get().freeAt(ahead);
+                String item = itemBehind(ahead);
                 ticket.inUse = item != null;
                 return item == null ? null : new Turn(item, ticket.name);
             }
             // Do not count our own tickets that are in use, because their items no longer count as free.
-            ahead += ticket.isRival() ? 1 : 0;
+            if (ticket.isRival()) {
+                ahead.add(ticket);
+            }
         }
         // We have no place in line. Take the first item anyway if no other consumer is competing for it, or if tickets
-        // cannot be created at the moment.
-        boolean needsTicket = ahead > 0 || creating > 0 || isInFuture(contendedUntil);
-        String item =
-                needsTicket && !isInFuture(disabledUntil) ? null : index.get().freeAt(0);
+        // cannot be created at the moment. A call whose ticket is on its way waits for it, or it would be left over.
+        boolean needsTicket = !ahead.isEmpty() || creating >= calls || isInFuture(contendedUntil);
+        String item = needsTicket && !isInFuture(disabledUntil) ? null : itemBehind(new ArrayList<>());
         return item == null ? null : new Turn(item, null);
+    }
+
+    /**
+     * Returns the first free item that is left for this client. Each item goes to the first unpaired ticket whose owner
+     * does not yield it.
+     *
+     * @param ahead the other clients' tickets that go first; the paired ones are removed
+     */
+    private @Nullable String itemBehind(List<Ticket> ahead) {
+        for (String item : index.get().free()) {
+            List<String> yielders = index.get().yieldersOf(item);
+            int taker = 0;
+            while (taker < ahead.size() && yielders.contains(ahead.get(taker).tag)) {
+                taker++;
+            }
+            if (taker < ahead.size()) {
+                ahead.remove(taker);
+            } else if (!yielders.contains(tag)) {
+                return item;
+            }
+        }
+        return null;
     }
 
     /** Ends a turn. Its ticket keeps its place, unless a successful claim has deleted it. */
     void endTurn(@Nullable String ticketName, boolean lostRace) {
+        quickUntil = now() + LINGER_NANOS / 2;
         if (lostRace) {
             contendedUntil = now() + CONTENTION_NANOS;
         }
@@ -238,12 +318,6 @@ final class WaitingLine {
      * @param current whether the index is up to date and items may be claimed
      */
     void adjust(int calls, boolean current) {
-        String firstFree = index.get().freeAt(0);
-        // The others would pair a yielded item with one of our tickets, and wait for us. But stay in line while there
-        // is an item for us, or two clients that both yield would keep passing each other.
-        if (current && index.get().isYielding() && firstFree == null) {
-            letOthersPass();
-        }
         // One pass without streams, because this runs for every watch event: about ten times for each item.
         List<Ticket> idle = new ArrayList<>();
         Ticket firstRival = null;
@@ -252,6 +326,8 @@ final class WaitingLine {
                 idle.add(ticket);
             } else if (firstRival == null && ticket.isRival()) {
                 firstRival = ticket;
+            } else if (ticket.inUse && spares > 0) {
+                lingering = false; // a spare is not needed before this claim has returned, however long that takes
             }
         }
         deleteSurplus(idle.subList(Math.min(calls, idle.size()), idle.size()));
@@ -269,24 +345,15 @@ final class WaitingLine {
         if (isInFuture(claimEventsUntil)) {
             wakeAt.accept(claimEventsUntil);
         } else {
-            watchTurn(firstRival, firstFree);
+            watchTurn(firstRival, index.get().firstFree());
         }
-    }
-
-    /** Deletes the unused tickets that are ahead of another client's. {@link #adjust} replaces them at the end. */
-    private void letOthersPass() {
-        List<Ticket> ahead = tickets.descendingMap().values().stream()
-                .dropWhile(ticket -> !ticket.isRival())
-                .filter(Ticket::isIdle)
-                .toList();
-        ahead.forEach(this::delete);
     }
 
     private void deleteSurplus(List<Ticket> surplus) {
         if (!lingering) {
             lingerUntil = now() + LINGER_NANOS;
         }
-        lingering = !surplus.isEmpty() && !closed && isInFuture(lingerUntil);
+        lingering = !surplus.isEmpty() && !closed && isInFuture(lingerUntil) && !surplus.get(0).leftBehind;
         if (lingering) {
             wakeAt.accept(lingerUntil);
         } else {
@@ -336,18 +403,58 @@ final class WaitingLine {
         wakeAt.accept(now());
     }
 
-    /** Commits a transaction, and has it create a ticket if a call that begins now would need one. */
-    CompletableFuture<?> joinWith(Carrier transaction) {
-        if (closed || isInFuture(disabledUntil) || (index.get().hasFree() && !isInFuture(contendedUntil))) {
-            return transaction.commit(null);
+    /**
+     * Commits a transaction, and has it create the ticket that a call needs which begins now.
+     *
+     * @param calls the number of calls that are already waiting
+     */
+    CompletableFuture<?> joinWith(Carrier transaction, int calls) {
+        List<String> prefixes =
+                Stream.generate(this::nextPrefix).limit(ticketsToCarry(calls)).toList();
+        if (prefixes.isEmpty()) {
+            return transaction.commit(prefixes);
         }
-        return transaction.commit(nextPrefix()).whenComplete((name, error) -> {
-            if (error == null && name.isPresent()) {
-                created(name.get());
+        creating += prefixes.size();
+        return transaction.commit(prefixes).whenComplete((names, error) -> {
+            creating -= prefixes.size();
+            if (error == null && !names.isEmpty()) {
+                names.forEach(this::created);
             } else {
                 findOwnTickets();
+                wakeAt.accept(now());
             }
         });
+    }
+
+    /**
+     * Returns how many tickets an acknowledgement creates. A call that has to wait for its ticket needs two round trips.
+     * So while this client works off a contended backlog, it stays ahead with spare tickets: the call uses an existing
+     * one, and the acknowledgement replaces it.
+     */
+    private int ticketsToCarry(int calls) {
+        if (closed || isInFuture(disabledUntil)) {
+            return 0;
+        }
+        int idle = (int) tickets.values().stream().filter(Ticket::isIdle).count();
+        spares = Math.max(0, Math.min(spares, idle + creating - calls)); // some may have been used or deleted
+        boolean contended = isInFuture(contendedUntil);
+        int free = index.get().free().size();
+        // The others leave an item to each ticket, and an unused one costs a write. So a spare needs many items, and
+        // handlers that return before it would be deleted.
+        if (contended && free >= tickets.size() + BACKLOG_MIN && isInFuture(quickUntil)) {
+            lingering = false;
+            // Each acknowledgement in flight is replacing a spare, even if its call has not begun yet.
+            if (spares > creating || spares >= OWN_TICKETS_MAX) {
+                return 1;
+            }
+            spares++;
+            return 2;
+        }
+        if (spares > 0) {
+            spares--;
+            return 0;
+        }
+        return contended || free == 0 ? 1 : 0;
     }
 
     /** The prefix has a local counter, which keeps names unique after the server's sequence number reaches its limit. */

@@ -100,26 +100,30 @@ class WorkQueueConsumerIT extends RecipeSuite {
         assertThat(Duration.between(times.get(1), times.get(2))).isGreaterThanOrEqualTo(Duration.ofMillis(950));
     }
 
-    /** The failing consumer has more places at the front of the waiting line than the item has attempts. */
+    /** Each failing consumer has more places at the front of the waiting line than the item has attempts. */
     @ParameterizedTest
     @OnBackEnds(calm = true)
-    void aFailingConsumerLeavesTheRetryToAnother(BackEnd kind) throws Exception {
-        Duration backoff = Duration.ofMillis(20);
-        WorkQueueOptions<Object> options =
-                WorkQueueOptions.DEFAULT.withMaxAttempts(7).withBackoff(backoff, backoff);
-        WorkQueue<byte[]> failing = closing(WorkQueue.on(client(kind), path, DataCodec.bytes(), options));
-        closing(failing.consume(8, item -> {
-            throw new IllegalStateException("thrown by the test");
-        }));
-        awaitChildren(kind, path + "-state/waiters", 8);
-        closing(closing(WorkQueue.on(client(kind), path, DataCodec.bytes(), options))
-                .consume(1, item -> {}));
-        awaitChildren(kind, path + "-state/waiters", 9);
+    void failingConsumersLeaveTheRetryToAnother(BackEnd kind) throws Exception {
+        for (Duration backoff : List.of(Duration.ofMillis(20), Duration.ZERO)) {
+            String node = path + backoff.toMillis();
+            WorkQueueOptions<Object> options =
+                    WorkQueueOptions.DEFAULT.withMaxAttempts(7).withBackoff(backoff, backoff);
+            for (int i = 0; i < 2; i++) {
+                closing(closing(WorkQueue.on(client(kind), node, DataCodec.bytes(), options))
+                        .consume(8, item -> {
+                            throw new IllegalStateException("thrown by the test");
+                        }));
+            }
+            awaitChildren(kind, node + "-state/waiters", 16);
+            WorkQueue<byte[]> healthy = closing(WorkQueue.on(client(kind), node, DataCodec.bytes(), options));
+            closing(healthy.consume(1, item -> {}));
+            awaitChildren(kind, node + "-state/waiters", 17);
 
-        failing.put(bytes("mail"));
+            healthy.put(bytes("mail"));
 
-        await().atMost(LIMIT).until(() -> failing.size() == 0);
-        assertThat(failing.deadLetters()).isEmpty();
+            await().atMost(LIMIT).until(() -> healthy.size() == 0);
+            assertThat(healthy.deadLetters()).isEmpty();
+        }
     }
 
     @ParameterizedTest
@@ -224,6 +228,93 @@ class WorkQueueConsumerIT extends RecipeSuite {
         consumer.close();
         assertThat(producer.size()).isZero();
         link.heal();
+    }
+
+    /** Starts one handler, which gets no replies from the moment it has processed the first of three items. */
+    private WorkQueueConsumer consumeUntilRepliesStop(BackEnd kind, FaultProxy link, Queue<String> processed)
+            throws Exception {
+        WorkQueue.on(observer(kind), path, DataCodec.bytes()).putAll(items(3));
+        WorkQueueConsumer consumer = closing(closing(WorkQueue.on(client(link, LONG_SESSION), path, DataCodec.bytes()))
+                .consume(item -> {
+                    if (processed.isEmpty()) {
+                        link.hold(Direction.TO_CLIENT);
+                    }
+                    processed.add(text(item.value()) + " on attempt " + item.attempt());
+                }));
+        awaitChildren(kind, path, 2);
+        awaitChildren(kind, path + "-claims", 2); // the claim and the holder's znode of the second item
+        return consumer;
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void theNextClaimIsSentWithTheAcknowledgementAndCostsNoAttemptIfBothRepliesAreLost(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        Queue<String> processed = new ConcurrentLinkedQueue<>();
+        consumeUntilRepliesStop(kind, link, processed);
+        assertThat(processed).containsExactly("0 on attempt 1");
+
+        link.cut();
+        link.heal();
+
+        awaitChildren(kind, path, 0);
+        assertThat(processed).containsExactly("0 on attempt 1", "1 on attempt 1", "2 on attempt 1");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void closeGivesBackTheItemThatWasClaimedWithTheAcknowledgement(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        Queue<String> processed = new ConcurrentLinkedQueue<>();
+        CompletableFuture<Void> closed =
+                consumeUntilRepliesStop(kind, link, processed).closeAsync(LIMIT);
+
+        link.heal();
+
+        get(closed);
+        awaitChildren(kind, path + "-claims", 0);
+        assertThat(processed).hasSize(1);
+        WorkItem<byte[]> next =
+                closing(WorkQueue.on(client(kind), path, DataCodec.bytes())).take(LIMIT);
+        assertThat(text(next.value())).isEqualTo("1");
+        assertThat(next.attempt()).isOne();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void noHandlerStartsBeforeALostAcknowledgementHasBeenRepeated(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, LONG_SESSION);
+        WorkQueue<byte[]> producer = WorkQueue.on(observer(kind), path, DataCodec.bytes());
+        producer.putAll(items(5));
+        Queue<Integer> sizes = new ConcurrentLinkedQueue<>();
+
+        closing(closing(WorkQueue.on(client, path, DataCodec.bytes())).consume(item -> {
+            sizes.add(producer.size());
+            link.cutAfterBytes(Direction.TO_SERVER, 1);
+        }));
+
+        awaitChildren(kind, path, 0);
+        assertThat(sizes).containsExactly(5, 4, 3, 2, 1);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void anImmediateRetryComesBeforeTheNextItem(BackEnd kind) throws Exception {
+        WorkQueueOptions<Object> options = WorkQueueOptions.DEFAULT.withBackoff(Duration.ZERO, Duration.ZERO);
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.bytes(), options));
+        queue.putAll(items(2));
+        Queue<String> processed = new ConcurrentLinkedQueue<>();
+
+        closing(queue.consume(item -> {
+            processed.add(text(item.value()));
+            if (item.attempt() == 1) {
+                throw new IllegalStateException("thrown by the test");
+            }
+        }));
+
+        awaitChildren(kind, path, 0);
+        assertThat(processed).containsExactly("0", "0", "1", "1");
     }
 
     @ParameterizedTest
