@@ -122,7 +122,14 @@ final class Dialer {
         }
         List<Channel> left = List.copyOf(running);
         running.clear();
-        left.forEach(Channel::close);
+        for (Channel loser : left) {
+            // Closing through TLS would block the event loop while a worker holds the engine, for example to check
+            // whether a certificate is revoked.
+            if (loser.pipeline().first() instanceof SslHandler tls) {
+                loser.pipeline().remove(tls);
+            }
+            loser.close();
+        }
     }
 
     private void next(Supplier<ChannelHandler> handlers) {

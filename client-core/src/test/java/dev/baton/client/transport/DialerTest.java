@@ -13,12 +13,15 @@ import io.netty.channel.EventLoop;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,6 +39,7 @@ class DialerTest {
     private final AtomicInteger handshakes = new AtomicInteger();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private NameLookup lookup = host -> List.of(InetAddress.getByName("127.0.0.1"));
+    private SSLContext clientContext = CONTEXT;
 
     @AfterEach
     void releaseLoop() {
@@ -105,6 +109,38 @@ class DialerTest {
         }
     }
 
+    @Test
+    void aLoserWhoseCertificateIsStillBeingCheckedDoesNotBlockTheEventLoop() throws Exception {
+        released.complete(null);
+        CompletableFuture<Void> firstCheck = new CompletableFuture<>();
+        AtomicInteger checks = new AtomicInteger();
+        clientContext = SSLContext.getInstance("TLS");
+        X509TrustManager slowAtFirst = new X509TrustManager() {
+            @Override
+            public void checkServerTrusted(X509Certificate[] chain, String authType) {
+                if (checks.getAndIncrement() == 0) {
+                    firstCheck.join();
+                }
+            }
+
+            @Override
+            public void checkClientTrusted(X509Certificate[] chain, String authType) {}
+
+            @Override
+            public X509Certificate[] getAcceptedIssuers() {
+                return new X509Certificate[0];
+            }
+        };
+        clientContext.init(null, new TrustManager[] {slowAtFirst}, null);
+        try (FakeServer first = new FakeServer(this::handshakeOnceReleased);
+                FakeServer second = new FakeServer(this::handshakeOnceReleased)) {
+            assertThat(dial(SHORT, host(first), host(second))).succeedsWithin(Duration.ofSeconds(20));
+            assertThat(loop.submit(() -> {})).succeedsWithin(Duration.ofSeconds(20));
+        } finally {
+            firstCheck.complete(null);
+        }
+    }
+
     private void assertStaysAtOneHandshake() {
         await().during(Duration.ofMillis(4 * Dialer.STAGGER_MILLIS)).until(() -> handshakes.get() == 1);
     }
@@ -126,7 +162,7 @@ class DialerTest {
 
     private CompletableFuture<HostPort> dial(Duration patience, HostPort... hosts) {
         var winner = new CompletableFuture<HostPort>();
-        var tls = new TlsEngines(() -> CONTEXT, false, List.of(), List.of());
+        var tls = new TlsEngines(() -> clientContext, false, List.of(), List.of());
         var setup = new Dialer.Setup(loop, threads.workers(), lookup, new AddressOrder(), tls);
         var dialer = new Dialer(setup, new Dialer.Result() {
             @Override
