@@ -106,6 +106,17 @@ class TlsTest {
     }
 
     @Test
+    void aServerThatClosesTheConnectionIsNamedAsTheCause() {
+        FakeServer.Script closing = connection -> {
+            connection.socket.shutdownOutput();
+            connection.silence();
+        };
+        try (FakeServer plaintext = new FakeServer(closing)) {
+            isRefused(options(plaintext.address(), trusting(server)), "TLS: connection closed by the server");
+        }
+    }
+
+    @Test
     void readsKeyStoresOfBothKinds() throws InterruptedException {
         Path pkcs12 = server.writeStore(dir.resolve("trust.p12"), "PKCS12", "secret");
         Path jks = ownKey.writeStore(dir.resolve("own.jks"), "JKS", "secret");

@@ -163,7 +163,7 @@ final class Connection {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             if (isWinner(context)) {
-                failure = String.valueOf(cause.getMessage());
+                failure = Dialer.describe(cause);
             }
             context.close();
         }

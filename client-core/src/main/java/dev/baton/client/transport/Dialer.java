@@ -17,6 +17,7 @@ import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -190,7 +191,7 @@ final class Dialer {
             } catch (UnknownHostException | SecurityException e) {
                 failure = "cannot resolve host " + host.host();
             } catch (Throwable e) {
-                failure = String.valueOf(e.getMessage());
+                failure = describe(e);
             }
             String why = failure;
             try {
@@ -253,7 +254,7 @@ final class Dialer {
         future.addListener(done -> {
             SSLEngine engine = candidate.engine();
             if (!done.isSuccess()) {
-                failed(channel, candidate.host(), String.valueOf(done.cause().getMessage()), handlers);
+                failed(channel, candidate.host(), describe(done.cause()), handlers);
                 retryLater(candidate, handlers);
             } else if (engine == null) {
                 won(channel, candidate);
@@ -303,7 +304,15 @@ final class Dialer {
         while (root != null && root.getCause() != null) {
             root = root.getCause();
         }
-        return root == null ? "failed" : String.valueOf(root.getMessage());
+        return root == null ? "failed" : describe(root);
+    }
+
+    /** Returns the message of a failure. Some have none, such as Netty's exception for a closed connection. */
+    static String describe(Throwable failure) {
+        if (failure instanceof ClosedChannelException) {
+            return "connection closed by the server";
+        }
+        return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
     }
 
     private void failed(Channel channel, HostPort host, String why, Supplier<ChannelHandler> handlers) {

@@ -4,18 +4,21 @@ import dev.baton.server.auth.IpAddress;
 import dev.baton.server.statemachine.FairQueue;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Limits the total memory of large requests across all connections, from their first byte until the state machine has
  * room for them. A connection that cannot reserve memory stops reading and waits in a fair queue, in which each client
  * address gets an equal share. If the queue stands still, connections that hold memory without making progress are
- * closed. A slow upload can hold its memory for a long time, so much smaller requests may pass it. Confined to the
+ * closed. A slow upload can hold its memory for a long time, so some requests may pass it. Confined to the
  * event loop.
  */
 final class RequestMemory {
@@ -89,7 +92,7 @@ final class RequestMemory {
      */
     boolean reserve(Receiver receiver, int bytes) {
         Reservation wanted = new Reservation(receiver, bytes);
-        if (usedBytes < bytesMax || bytes <= overtakingBytesMax()) {
+        if (usedBytes < bytesMax || mayOvertake().test(wanted)) {
             hold(wanted);
             return true;
         }
@@ -128,25 +131,36 @@ final class RequestMemory {
             }
         }
         if (!waiting.isEmpty()) {
-            int smallBytes = overtakingBytesMax();
             waiting.values().stream()
-                    .filter(wanted -> wanted.bytes <= smallBytes)
-                    .min(Comparator.comparing(small -> waitingByAddress.get(small.receiver.address())))
+                    .filter(mayOvertake())
+                    .min(Comparator.comparing(wanted -> waitingByAddress.get(wanted.receiver.address())))
                     .ifPresent(this::admit);
         }
     }
 
     /**
-     * Returns the size up to which a request is admitted although the memory is used up: half of the smallest request
-     * that holds some. A client's patience grows with the size of its own request, so it would not outlast the upload
-     * of a much larger one. Since the size halves each time, such requests add less than half to the memory.
+     * Returns which requests are admitted although the memory is used up.
+     *
+     * <ul>
+     *   <li>A request of at most half the size of the smallest holder's. A client's patience grows with the size of its
+     *       own request, so it would not outlast the upload of a much larger one. Since the size halves each time, such
+     *       requests add less than half to the memory.
+     *   <li>A request from another host if one host holds all the memory, so that a slow link does not stop everybody.
+     *       This at most doubles the memory.
+     * </ul>
      */
-    private int overtakingBytesMax() {
+    private Predicate<Reservation> mayOvertake() {
         long smallest = bytesMax / 2;
+        Set<IpAddress> hosts = new HashSet<>();
         for (Reservation held : holders.values()) {
             smallest = Math.min(smallest, held.bytes);
+            hosts.add(held.receiver.address());
         }
-        return (int) (smallest / 2);
+        long smallBytes = smallest / 2;
+        return wanted -> wanted.bytes <= smallBytes
+                || (hosts.size() == 1
+                        && !hosts.contains(wanted.receiver.address())
+                        && usedBytes + wanted.bytes <= 2 * bytesMax);
     }
 
     private boolean isWaiting(Reservation wanted) {

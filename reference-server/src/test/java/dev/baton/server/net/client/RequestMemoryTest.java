@@ -129,12 +129,29 @@ class RequestMemoryTest {
     }
 
     @Test
+    void otherMachinesPassTheSlowUploadsOfOneMachineOneAtATime() {
+        Connection first = new Connection();
+        Connection second = new Connection();
+        first.host = 2;
+        second.host = 3;
+        memory.reserve(waiter, 30);
+
+        assertThat(memory.reserve(first, 30)).isTrue();
+        assertThat(memory.reserve(second, 30)).isFalse();
+        memory.release(first);
+        poll(1);
+
+        assertThat(second.continued).isTrue();
+        assertThat(waiter.continued).isFalse();
+    }
+
+    @Test
     void anotherMachineDoesNotWaitForEveryStalledConnection() {
         for (int i = 0; i < 50; i++) {
             memory.reserve(new Connection(), 60);
         }
         waiter.host = 2;
-        memory.reserve(waiter, 60);
+        assertThat(memory.reserve(waiter, 61)).as("too large to pass").isFalse();
 
         poll(2 * RequestMemory.PATIENCE_POLLS);
 
