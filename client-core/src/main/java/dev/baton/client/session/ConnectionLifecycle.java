@@ -68,6 +68,7 @@ final class ConnectionLifecycle {
     private int handshakeTimeouts;
     private int slowDials;
     private long tlsPatienceNanos;
+    private boolean serversBusy;
     private String lastFailure = "no server has been reached yet";
 
     ConnectionLifecycle(HostCursor hosts, long connectTimeoutNanos) {
@@ -160,6 +161,7 @@ final class ConnectionLifecycle {
         retryAtNanos = NEVER;
         phase = Phase.DIALLING;
         attempt++;
+        serversBusy = false;
         dialledNanos = nowNanos;
         candidates = hosts.candidates(nowNanos);
         host = candidates.get(0);
@@ -172,12 +174,25 @@ final class ConnectionLifecycle {
         out.add(new SessionOutput.Connect(attempt, candidates, tlsPatienceNanos));
     }
 
+    /**
+     * Records that a TLS handshake has begun. If an earlier one has been slow too, the servers are more likely busy than
+     * frozen, and the attempt gets twice the time. Starting over would put the client at the end of their queues, while
+     * they still compute the handshakes that it has abandoned.
+     */
+    void tlsStarted(long nowNanos, long sessionTimeoutNanos) {
+        if (!serversBusy && (slowDials > 0 || nowNanos - dialledNanos >= tlsPatienceNanos)) {
+            serversBusy = true;
+            startStep(nowNanos, sessionTimeoutNanos);
+        }
+    }
+
     /** Sets the deadline for connecting, or for the handshake after it. */
     private void startStep(long nowNanos, long sessionTimeoutNanos) {
         // Give each host at most an equal share of the session timeout, so that one unresponsive server cannot use up
         // the time needed to resume the session on another.
         long share = sessionTimeoutNanos / hosts.size();
-        attemptDeadlineNanos = nowNanos + Math.min(connectTimeoutNanos, Math.max(share, ATTEMPT_NANOS_MIN));
+        long timeoutNanos = Math.min(connectTimeoutNanos, Math.max(share, ATTEMPT_NANOS_MIN));
+        attemptDeadlineNanos = nowNanos + (serversBusy ? 2 * timeoutNanos : timeoutNanos);
         limitAttemptWhileClosing(nowNanos);
     }
 

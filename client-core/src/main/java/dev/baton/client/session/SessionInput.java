@@ -11,6 +11,7 @@ public sealed interface SessionInput {
     /** The types of input. */
     enum Kind {
         START,
+        TLS_STARTED,
         TRANSPORT_UP,
         TRANSPORT_DOWN,
         HOSTS,
@@ -32,6 +33,14 @@ public sealed interface SessionInput {
         @Override
         public Kind kind() {
             return Kind.START;
+        }
+    }
+
+    /** A server has accepted a TCP connection of this attempt, and the driver has begun a TLS handshake with it. */
+    record TlsStarted(long attempt) implements SessionInput {
+        @Override
+        public Kind kind() {
+            return Kind.TLS_STARTED;
         }
     }
 

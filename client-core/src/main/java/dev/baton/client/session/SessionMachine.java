@@ -110,6 +110,11 @@ public final class SessionMachine {
                     dial(nowNanos, out);
                 }
             }
+            case TLS_STARTED -> {
+                if (connection.isDialling(((SessionInput.TlsStarted) input).attempt())) {
+                    connection.tlsStarted(nowNanos, timeoutNanos());
+                }
+            }
             case TRANSPORT_UP -> onTransportUp((SessionInput.TransportUp) input, nowNanos, out);
             case TRANSPORT_DOWN -> onTransportDown((SessionInput.TransportDown) input, nowNanos, out);
             case HOSTS -> onHostsChanged(((SessionInput.Hosts) input).hosts(), nowNanos);

@@ -105,6 +105,12 @@ final class Connection {
 
     private final class DialResult implements Dialer.Result {
         @Override
+        public void tlsStarted() {
+            owner.input(new SessionInput.TlsStarted(attempt));
+            owner.turnEnded();
+        }
+
+        @Override
         public void connected(Channel winner, HostPort host, boolean otherAddresses) {
             if (closed) {
                 winner.close();

@@ -86,12 +86,15 @@ final class Dialer {
 
     /** Receives the result once, on the event loop, unless the dialer is stopped first. */
     interface Result {
+        /** Called before the result, for each TLS handshake that begins. */
+        default void tlsStarted() {}
+
         void connected(Channel channel, HostPort host, boolean otherAddresses);
 
         void failed(String why);
     }
 
-    /** A connection candidate: either an unresolved host, or one of its addresses together with its TLS engine. */
+    /** A connection candidate: an unresolved host or one of its addresses, with a TLS engine once that is created. */
     private record Candidate(
             HostPort host,
             @Nullable InetAddress address,
@@ -146,8 +149,8 @@ final class Dialer {
             return;
         }
         active++;
-        if (candidate.address() == null) {
-            find(candidate.host(), handlers);
+        if (candidate.address() == null || (setup.tls() != null && candidate.engine() == null)) {
+            find(candidate, handlers);
         } else {
             connect(candidate, candidate.address(), handlers);
         }
@@ -170,22 +173,24 @@ final class Dialer {
         }
     }
 
-    private void find(HostPort host, Supplier<ChannelHandler> handlers) {
-        byte[] literal = NetUtil.createByteArrayFromIpAddressString(host.host());
-        if (literal != null && setup.tls() == null) {
-            found(host, List.of(new Candidate(host, address(host, literal), null, false)), handlers);
+    private void find(Candidate candidate, Supplier<ChannelHandler> handlers) {
+        HostPort host = candidate.host();
+        InetAddress known = candidate.address() != null ? candidate.address() : literalAddress(host);
+        if (known != null && setup.tls() == null) {
+            found(host, List.of(new Candidate(host, known, null, false)), handlers);
             return;
         }
         setup.blocking().execute(() -> {
             List<Candidate> candidates = new ArrayList<>();
             String failure = "";
             try {
-                List<InetAddress> addresses =
-                        literal == null ? setup.lookup().addressesOf(host.host()) : List.of(address(host, literal));
+                List<InetAddress> addresses = known == null ? setup.lookup().addressesOf(host.host()) : List.of(known);
                 for (InetAddress address : addresses) {
                     // An IPv4 and an IPv6 address, as for localhost, usually belong to the same server.
-                    boolean others = addresses.stream()
-                            .anyMatch(other -> other.getClass() == address.getClass() && !other.equals(address));
+                    boolean others = candidate.otherAddresses()
+                            || addresses.stream()
+                                    .anyMatch(
+                                            other -> other.getClass() == address.getClass() && !other.equals(address));
                     candidates.add(new Candidate(host, address, engine(host), others));
                 }
             } catch (UnknownHostException | SecurityException e) {
@@ -210,9 +215,10 @@ final class Dialer {
         });
     }
 
-    private static InetAddress address(HostPort host, byte[] literal) {
+    private static @Nullable InetAddress literalAddress(HostPort host) {
+        byte[] literal = NetUtil.createByteArrayFromIpAddressString(host.host());
         try {
-            return InetAddress.getByAddress(host.host(), literal);
+            return literal == null ? null : InetAddress.getByAddress(host.host(), literal);
         } catch (UnknownHostException e) {
             throw new IllegalStateException(host + " has an address of invalid length", e);
         }
@@ -255,7 +261,7 @@ final class Dialer {
             SSLEngine engine = candidate.engine();
             if (!done.isSuccess()) {
                 failed(channel, candidate.host(), describe(done.cause()), handlers);
-                retryLater(candidate, handlers);
+                retryLater(candidate, TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS), handlers);
             } else if (engine == null) {
                 won(channel, candidate);
             } else if (awaited == null) {
@@ -269,14 +275,14 @@ final class Dialer {
         });
     }
 
-    /** A dead address keeps the race open until it times out, and a server that has refused may be back by then. */
-    private void retryLater(Candidate candidate, Supplier<ChannelHandler> handlers) {
+    /** A silent address keeps the race open until it times out, and a server that has failed may be back by then. */
+    private void retryLater(Candidate candidate, long delayNanos, Supplier<ChannelHandler> handlers) {
         if (!over) {
             Runnable retry = () -> {
                 waiting.add(candidate);
                 next(handlers);
             };
-            setup.loop().schedule(retry, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            setup.loop().schedule(retry, delayNanos, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -290,6 +296,10 @@ final class Dialer {
                 won(channel, candidate);
             } else {
                 failed(channel, candidate.host(), "TLS: " + rootMessage(handshake.cause()), handlers);
+                // The long delay lets the race end with this error if the other servers fail too.
+                var withoutEngine =
+                        new Candidate(candidate.host(), candidate.address(), null, candidate.otherAddresses());
+                retryLater(withoutEngine, tlsPatienceNanos, handlers);
             }
         });
         // Unless this handshake wins, the server may be frozen, and must not come first in the next race again.
@@ -297,6 +307,7 @@ final class Dialer {
         awaited = channel;
         resumeAfter(tlsPatienceNanos, handlers);
         channel.pipeline().addFirst(tls);
+        result.tlsStarted();
     }
 
     private static String rootMessage(@Nullable Throwable cause) {

@@ -160,6 +160,49 @@ class SilentHandshakeTest {
     }
 
     @Test
+    void handshakesThatWaitInTheQueuesOfBusyServersAreNotAbandoned() {
+        MachineRig rig = new MachineRig("a", "b", "c");
+        rig.start();
+        startTls(rig);
+        rig.pass(tlsPatienceMillis(rig) + 1);
+        startTls(rig);
+        rig.pass(5_000);
+        connect(rig, Map.of("a", 5_000 * MILLI));
+        assertThat(rig.log).containsExactly("connect a", "state CONNECTED");
+    }
+
+    /** Behind a single address, only a new connection gets past a frozen server. */
+    @Test
+    void theFirstTlsHandshakeTimesOutAsUsualAndTheNextOneGetsLonger() {
+        MachineRig rig = new MachineRig("a");
+        rig.start();
+        startTls(rig);
+        rig.pass(3_000);
+        rig.toNextDeadline();
+        assertThat(rig.dials).hasSize(2);
+
+        startTls(rig);
+        rig.pass(5_000);
+        connect(rig, Map.of());
+        assertThat(rig.dials).hasSize(2);
+    }
+
+    @Test
+    void furtherTlsHandshakesDoNotKeepAnAttemptAlive() {
+        MachineRig rig = new MachineRig("a", "b", "c");
+        rig.start();
+        for (int second = 0; second < 12; second++) {
+            startTls(rig);
+            rig.pass(1_000);
+        }
+        assertThat(rig.dials).hasSizeGreaterThan(1);
+    }
+
+    private static void startTls(MachineRig rig) {
+        rig.step(new SessionInput.TlsStarted(rig.dials.get(rig.dials.size() - 1).attempt()));
+    }
+
+    @Test
     void theClientsOfAFleetDoNotLosePatienceTogether() {
         assertThat(LongStream.range(0, 100).map(seed -> {
                     var rig = new MachineRig(

@@ -17,6 +17,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -37,6 +38,7 @@ class DialerTest {
     private final ApplicationThreads threads = ApplicationThreads.current();
     private final EventLoop loop = SharedEventLoops.acquire(threads);
     private final AtomicInteger handshakes = new AtomicInteger();
+    private final AtomicInteger reportedHandshakes = new AtomicInteger();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private NameLookup lookup = host -> List.of(InetAddress.getByName("127.0.0.1"));
     private SSLContext clientContext = CONTEXT;
@@ -93,6 +95,7 @@ class DialerTest {
                 FakeServer frozen = new FakeServer(FakeServer.Connection::silence)) {
             CompletableFuture<HostPort> winner = dial(SHORT, host(slow), host(frozen));
             await().until(() -> handshakes.get() == 1 && frozen.accepted.get() > 0);
+            await().until(() -> reportedHandshakes.get() == 2);
 
             released.complete(null);
 
@@ -106,6 +109,35 @@ class DialerTest {
         try (FakeServer closing = new FakeServer(connection -> {});
                 FakeServer live = new FakeServer(this::handshakeOnceReleased)) {
             assertThat(dial(ENDLESS, host(closing), host(live)).join()).isEqualTo(host(live));
+        }
+    }
+
+    @Test
+    void theCauseIsReportedWhenAllHandshakesFailSlowly() {
+        var slowly = CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
+        try (FakeServer closing = new FakeServer(
+                connection -> CompletableFuture.runAsync(() -> {}, slowly).join())) {
+            assertThat(dial(ENDLESS, host(closing), host(closing), host(closing)))
+                    .failsWithin(Duration.ofSeconds(20))
+                    .withThrowableThat()
+                    .withMessageContaining("TLS: ");
+        }
+    }
+
+    /** A server closes its connections during an election, which a frozen leader causes. */
+    @Test
+    void aFailedHandshakeIsRetriedWhileAFrozenServerKeepsTheRaceOpen() {
+        released.complete(null);
+        AtomicInteger connections = new AtomicInteger();
+        try (FakeServer frozen = new FakeServer(FakeServer.Connection::silence);
+                FakeServer electing = new FakeServer(connection -> {
+                    if (connections.incrementAndGet() > 2) {
+                        handshakeOnceReleased(connection);
+                    }
+                })) {
+            assertThat(dial(SHORT, host(frozen), host(electing)))
+                    .succeedsWithin(Duration.ofSeconds(20))
+                    .isEqualTo(host(electing));
         }
     }
 
@@ -165,6 +197,11 @@ class DialerTest {
         var tls = new TlsEngines(() -> clientContext, false, List.of(), List.of());
         var setup = new Dialer.Setup(loop, threads.workers(), lookup, new AddressOrder(), tls);
         var dialer = new Dialer(setup, new Dialer.Result() {
+            @Override
+            public void tlsStarted() {
+                reportedHandshakes.incrementAndGet();
+            }
+
             @Override
             public void connected(Channel channel, HostPort host, boolean otherAddresses) {
                 channel.close();

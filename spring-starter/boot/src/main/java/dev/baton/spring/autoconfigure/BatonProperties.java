@@ -15,7 +15,7 @@ import org.springframework.util.unit.DataSize;
  * @param connectString Server addresses and an optional chroot that is prepended to all paths:
  *     host:port,host:port/chroot.
  * @param sessionTimeout Session timeout to request. The server may negotiate a different value.
- * @param connectTimeout Timeout for a single connection attempt to one server, including DNS, TLS and the session
+ * @param connectTimeout Timeout for connecting to a server, including DNS and TLS, and again for the session
  *     request.
  * @param operationTimeout Default timeout for requests.
  * @param closeTimeout Maximum time that closing the client waits for tasks that run under a lock or a leadership, and
