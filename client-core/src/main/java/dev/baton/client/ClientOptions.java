@@ -73,8 +73,8 @@ public final class ClientOptions {
      * the same timeout. The default is 5 s.
      *
      * <p>With several servers, each step gets at most an equal share of the session timeout. The client gives up
-     * sooner on a server that accepts the connection but does not answer the handshake. It waits twice as long once a
-     * TLS handshake has been slow, because starting over would add to the servers' load.
+     * sooner on a server that accepts the connection but does not answer the handshake. With TLS, it waits twice as
+     * long if it is idle or a handshake has been slow, because starting over would add to the servers' load.
      */
     public ClientOptions withConnectTimeout(Duration timeout) {
         Arguments.between("connectTimeout", timeout, MILLI, DAY);

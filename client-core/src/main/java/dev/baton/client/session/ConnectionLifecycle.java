@@ -46,6 +46,9 @@ final class ConnectionLifecycle {
      */
     private static final long TLS_PATIENCE_NANOS = 1_500_000_000L;
 
+    /** The same for an idle client, if its session can afford it. Every second handshake delays other clients. */
+    private static final long IDLE_TLS_PATIENCE_NANOS = 4_000_000_000L;
+
     private static final long TLS_PATIENCE_NANOS_MIN = 500_000_000L;
 
     private static final int DOUBLINGS_MAX = 10;
@@ -68,7 +71,8 @@ final class ConnectionLifecycle {
     private int handshakeTimeouts;
     private int slowDials;
     private long tlsPatienceNanos;
-    private boolean serversBusy;
+    private boolean unhurried;
+    private boolean timeoutDoubled;
     private String lastFailure = "no server has been reached yet";
 
     ConnectionLifecycle(HostCursor hosts, long connectTimeoutNanos) {
@@ -156,33 +160,40 @@ final class ConnectionLifecycle {
      * Starts a connection attempt.
      *
      * @param leaseExpiryNanos when a lease that a recipe relies on runs out, or {@link Keepalive#NEVER}
+     * @param idle whether the client only has a session to resume, and no caller waits for it
      */
-    void dial(long nowNanos, long sessionTimeoutNanos, long leaseExpiryNanos, SessionOutbox out) {
+    void dial(long nowNanos, long sessionTimeoutNanos, long leaseExpiryNanos, boolean idle, SessionOutbox out) {
         retryAtNanos = NEVER;
         phase = Phase.DIALLING;
         attempt++;
-        serversBusy = false;
+        timeoutDoubled = false;
+        unhurried = idle && leaseExpiryNanos == NEVER && slowDials == 0 && hosts.size() > 1;
         dialledNanos = nowNanos;
         candidates = hosts.candidates(nowNanos);
         host = candidates.get(0);
+        long patienceNanos = unhurried
+                ? Math.max(TLS_PATIENCE_NANOS, Math.min(IDLE_TLS_PATIENCE_NANOS, sessionTimeoutNanos / 5))
+                : TLS_PATIENCE_NANOS;
         // Jitter keeps a fleet of clients from losing patience together. A lease matters more than the servers' load,
         // and a third of it leaves time for a second frozen server.
         tlsPatienceNanos = Math.min(
-                (TLS_PATIENCE_NANOS + hosts.randomBelow(TLS_PATIENCE_NANOS)) << slowDials,
+                (patienceNanos + hosts.randomBelow(patienceNanos)) << slowDials,
                 Math.max(TLS_PATIENCE_NANOS_MIN, (leaseExpiryNanos - nowNanos) / 3));
         startStep(nowNanos, sessionTimeoutNanos);
         out.add(new SessionOutput.Connect(attempt, candidates, tlsPatienceNanos));
     }
 
     /**
-     * Records that a TLS handshake has begun. If an earlier one has been slow too, the servers are more likely busy than
-     * frozen, and the attempt gets twice the time. Starting over would put the client at the end of their queues, while
-     * they still compute the handshakes that it has abandoned.
+     * Records that a TLS handshake has begun. The attempt gets twice the time if the client is in no hurry, or if an
+     * earlier handshake has been slow, which suggests busy servers. Starting over would put the client at the end of
+     * their queues, while they still compute the handshakes that it has abandoned.
      */
     void tlsStarted(long nowNanos, long sessionTimeoutNanos) {
-        if (!serversBusy && (slowDials > 0 || nowNanos - dialledNanos >= tlsPatienceNanos)) {
-            serversBusy = true;
-            startStep(nowNanos, sessionTimeoutNanos);
+        long patienceEndNanos = dialledNanos + tlsPatienceNanos;
+        if (unhurried || slowDials > 0 || nowNanos >= patienceEndNanos) {
+            timeoutDoubled = true;
+            // Further handshakes, such as retries, must not keep the attempt alive.
+            startStep(Math.min(nowNanos, patienceEndNanos), sessionTimeoutNanos);
         }
     }
 
@@ -192,7 +203,7 @@ final class ConnectionLifecycle {
         // the time needed to resume the session on another.
         long share = sessionTimeoutNanos / hosts.size();
         long timeoutNanos = Math.min(connectTimeoutNanos, Math.max(share, ATTEMPT_NANOS_MIN));
-        attemptDeadlineNanos = nowNanos + (serversBusy ? 2 * timeoutNanos : timeoutNanos);
+        attemptDeadlineNanos = nowNanos + (timeoutDoubled ? 2 * timeoutNanos : timeoutNanos);
         limitAttemptWhileClosing(nowNanos);
     }
 

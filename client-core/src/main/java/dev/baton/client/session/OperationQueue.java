@@ -143,6 +143,11 @@ final class OperationQueue {
         return inFlight.stream().anyMatch(operation -> !operation.isDone() && operation.isPlainWrite());
     }
 
+    /** Returns whether an operation is waiting to be sent, even if it may not be sent yet. */
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
     boolean hasUnsent() {
         return !priority.isEmpty() || (!waiting.isEmpty() && maySendWaiting());
     }

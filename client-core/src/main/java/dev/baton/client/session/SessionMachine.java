@@ -228,7 +228,8 @@ public final class SessionMachine {
     // ---- connecting ----
 
     private void dial(long now, SessionOutbox out) {
-        connection.dial(now, timeoutNanos(), keepalive.leaseAtStakeNanos(now), out);
+        boolean idle = state == ConnectionState.SUSPENDED && !closing && !operations.hasWaiting();
+        connection.dial(now, timeoutNanos(), keepalive.leaseAtStakeNanos(now), idle, out);
     }
 
     private void onTransportUp(SessionInput.TransportUp up, long now, SessionOutbox out) {

@@ -19,6 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class SilentHandshakeTest {
     private static final long FROZEN = Long.MAX_VALUE;
+    private static final ConnectResponse DEFAULT_SESSION =
+            new ConnectResponse(0, 20_000, SESSION, MachineRig.PASSWORD, false);
 
     @Test
     void aFrozenServerCostsLessThanASecond() {
@@ -154,6 +156,7 @@ class SilentHandshakeTest {
         assertThat(tlsPatienceMillis(rig)).isBetween(3_000L, 6_000L);
 
         connect(rig, Map.of());
+        rig.get("/waiting");
         rig.down("cut");
         rig.awaitDial();
         assertThat(tlsPatienceMillis(rig)).isBetween(1_500L, 3_000L);
@@ -196,6 +199,39 @@ class SilentHandshakeTest {
             rig.pass(1_000);
         }
         assertThat(rig.dials).hasSizeGreaterThan(1);
+    }
+
+    @Test
+    void anIdleClientWaitsLongerForATlsHandshakeThanOneWithACaller() {
+        assertThat(tlsPatienceMillis(reconnecting(false))).isBetween(4_000L, 8_000L);
+        assertThat(tlsPatienceMillis(reconnecting(true))).isBetween(1_500L, 3_000L);
+    }
+
+    @Test
+    void anIdleClientKeepsASlowTlsHandshakeButGetsPastAFrozenServer() {
+        MachineRig rig = reconnecting(false);
+        startTls(rig);
+        rig.pass(5_000);
+        assertThat(rig.dials).hasSize(2);
+
+        rig.pass(3_000);
+        rig.up();
+        rig.answerHandshake(DEFAULT_SESSION);
+        assertThat(rig.dials).hasSize(3);
+        assertThat(rig.log).endsWith("state CONNECTED").noneMatch(line -> line.contains("LOST"));
+    }
+
+    private static MachineRig reconnecting(boolean withCaller) {
+        MachineRig rig = new MachineRig("a", "b", "c");
+        rig.start();
+        rig.up();
+        rig.answerHandshake(DEFAULT_SESSION);
+        if (withCaller) {
+            rig.get("/waiting");
+        }
+        rig.down("cut");
+        rig.awaitDial();
+        return rig;
     }
 
     private static void startTls(MachineRig rig) {
