@@ -827,6 +827,9 @@
                   <include>dev.baton.spring.shedlock</include>
                   <include>dev.baton.spring.testcontainers</include>
                 </includes>
+                <excludes>
+                  <exclude>@dev.baton.data.InternalApi</exclude>
+                </excludes>
               </parameter>
             </configuration>
           </execution>

@@ -1,6 +1,6 @@
 /**
  * The server's state machines, which only the {@code dev.baton.server} module and its copy in the test kit use.
- * Applications see only the ensemble configuration types.
+ * The ensemble configuration is exported to all, because internal methods of the server's options expose it.
  */
 @SuppressWarnings("module") // the server module is compiled after this one
 module dev.baton.server.core {

@@ -3,6 +3,7 @@ package dev.baton.client;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateReason;
 import dev.baton.client.transport.Timeline;
+import dev.baton.data.InternalApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -32,8 +33,12 @@ public record ConnectionDiagnostics(
         long lastZxid,
         List<Entry> timeline) {
     /** One event in the timeline. */
-    public record Entry(Instant time, String event) {}
+    public record Entry(Instant time, String event) {
+        @InternalApi
+        public Entry {}
+    }
 
+    @InternalApi
     public ConnectionDiagnostics {
         timeline = List.copyOf(timeline);
     }

@@ -1,5 +1,6 @@
 package dev.baton.client;
 
+import dev.baton.data.InternalApi;
 import dev.baton.data.Stat;
 
 /**
@@ -9,4 +10,7 @@ import dev.baton.data.Stat;
  * @param stat the stat of the znode; {@link Stat#czxid()} distinguishes it from all other znodes that have ever had
  *     this path
  */
-public record CreateResult(String path, Stat stat) {}
+public record CreateResult(String path, Stat stat) {
+    @InternalApi
+    public CreateResult {}
+}

@@ -1,5 +1,6 @@
 package dev.baton.client;
 
+import dev.baton.data.InternalApi;
 import dev.baton.data.Stat;
 import java.util.List;
 
@@ -9,4 +10,7 @@ import java.util.List;
  * @param names the last segment of each child's path, in no particular order. The caller may sort the list
  * @param stat the stat of the parent
  */
-public record NodeChildren(List<String> names, Stat stat) {}
+public record NodeChildren(List<String> names, Stat stat) {
+    @InternalApi
+    public NodeChildren {}
+}

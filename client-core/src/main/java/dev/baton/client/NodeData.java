@@ -1,5 +1,6 @@
 package dev.baton.client;
 
+import dev.baton.data.InternalApi;
 import dev.baton.data.Stat;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  *     modified
  */
 public record NodeData(byte @Nullable [] data, Stat stat) {
+    @InternalApi
+    public NodeData {}
+
     /** Returns the data decoded as UTF-8, or "" if the data is null. */
     public String text() {
         return data == null ? "" : new String(data, StandardCharsets.UTF_8);

@@ -1,5 +1,6 @@
 package dev.baton.server;
 
+import dev.baton.data.InternalApi;
 import dev.baton.server.config.ProcessDefaults;
 import dev.baton.server.file.FileOpener;
 import dev.baton.server.file.NewHistory;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
  * directory issues fencing tokens from zero, so a database that has seen the tokens of an earlier server rejects its
  * clients. Thread-safe.
  */
+@InternalApi
 public final class DataDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectories.class);
 

@@ -1,6 +1,7 @@
 package dev.baton.server;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.data.InternalApi;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -16,6 +17,7 @@ import java.net.Socket;
  * <p>This relies on how Linux implements {@code SO_REUSEADDR} (see socket(7)). On systems that never let two sockets
  * bind the same address and port, such as macOS, the port is free when it is chosen, but is not reserved.
  */
+@InternalApi
 public final class PortReservation implements AutoCloseable {
     private final Socket socket;
 

@@ -1,5 +1,7 @@
 package dev.baton.server;
 
+import dev.baton.data.InternalApi;
+
 /**
  * A point-in-time view of a server's role and replication progress.
  *
@@ -10,6 +12,9 @@ package dev.baton.server;
  * @param digest a hash of the data tree; members at the same zxid have the same digest
  */
 public record ServerStatus(Role role, long leader, long epoch, long lastZxid, long digest) {
+    @InternalApi
+    public ServerStatus {}
+
     /** The role of a server in its ensemble. */
     public enum Role {
         /** The server is not in an ensemble. */

@@ -4,7 +4,6 @@
  * <ul>
  *   <li>{@link dev.baton.server.BatonServer} is one running server.
  *   <li>{@link dev.baton.server.options.ServerOptions} holds its settings.
- *   <li>{@link dev.baton.server.ensemble.EnsembleConfig} lists the members, if the server is part of an ensemble.
  * </ul>
  *
  * <p>This package reads no configuration files and no system properties; {@code dev.baton.server.config} does. Several

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
-import dev.baton.server.start.DirectoryOwner;
+import dev.baton.server.start.ActiveMembers;
 import dev.baton.server.storage.StorageException;
 import dev.baton.wire.op.Reconfig;
 import java.io.IOException;
@@ -84,7 +84,7 @@ class CopiedDirectoryTest {
 
     @Test
     void anEditedEntryHasNoEffectAndIsReported() {
-        try (CapturedLog log = CapturedLog.of(DirectoryOwner.class)) {
+        try (CapturedLog log = CapturedLog.of(ActiveMembers.class)) {
             ensemble.stop(1);
             ensemble.start(1, ensemble.list(1, 2, 3), RECONFIGURABLE);
             ensemble.awaitServing(1, 2, 3, 4);

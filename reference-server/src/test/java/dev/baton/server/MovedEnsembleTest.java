@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
-import dev.baton.server.start.DirectoryOwner;
+import dev.baton.server.start.ActiveMembers;
 import dev.baton.server.storage.StorageException;
 import dev.baton.wire.op.Reconfig;
 import java.io.IOException;
@@ -60,7 +60,7 @@ class MovedEnsembleTest {
      * if the entries have clearly been edited, and otherwise only logs a warning.
      */
     private static String complaintsOfFirstMember(ChangingEnsemble ensemble) {
-        try (CapturedLog log = CapturedLog.of(DirectoryOwner.class)) {
+        try (CapturedLog log = CapturedLog.of(ActiveMembers.class)) {
             ensemble.start(1, ensemble.list(1, 2, 3), RECONFIGURABLE);
             ensemble.stop(1);
             return log.messages().toString();

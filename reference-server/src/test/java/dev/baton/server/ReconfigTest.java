@@ -11,7 +11,6 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.ConfigFiles;
 import dev.baton.server.options.OptionTable;
-import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.Create;
@@ -490,8 +489,8 @@ class ReconfigTest {
     @Test
     void aMemberSwitchesFromPlaintextToTls() throws Exception {
         ServerOptions withKey = ServerOptions.DEFAULT
-                .with(SecurityOptions.KEY_STORE, "src/test/resources/tls/member.pem")
-                .with(SecurityOptions.CLIENT_AUTH, "none");
+                .with("ssl.keyStore.location", "src/test/resources/tls/member.pem")
+                .with("ssl.clientAuth", "none");
         EnsembleConfig first = EnsembleConfig.of(List.of(member(1), member(2).asObserver()));
         String entry = "server.2=" + member(2).addresses().get(0).text() + ":observer;";
         int plain = member(2).clientPort();

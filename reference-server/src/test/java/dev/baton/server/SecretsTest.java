@@ -61,11 +61,11 @@ class SecretsTest {
                         "SASLAuthenticationProvider.superPassword");
         for (ServerOption<?> option : secrets) {
             String printed = ServerOptions.DEFAULT
-                    .withText(option, MARK + "0123456789abcdef")
+                    .with(option.key(), MARK + "0123456789abcdef")
                     .format();
             assertThat(printed).contains(option.key() + "=********\n").doesNotContain(MARK);
         }
-        assertThatThrownBy(() -> ServerOptions.DEFAULT.withText(OptionTable.SESSION_SECRET, MARK))
+        assertThatThrownBy(() -> ServerOptions.DEFAULT.with("sessionSecret", MARK))
                 .hasMessageContaining("sessionSecret")
                 .hasMessageNotContaining(MARK);
     }

@@ -76,8 +76,10 @@ class SecureEnsembleTest {
     private static ServerOptions withTls(ServerOptions options, String key, boolean connects, boolean admitsPlain) {
         return options.with(PeerOptions.SSL_QUORUM, connects)
                 .with(PeerOptions.PORT_UNIFICATION, admitsPlain)
-                .with(PeerOptions.KEY_STORE, FILES.resolve(key).toString())
-                .with(PeerOptions.TRUST_STORE, FILES.resolve("member.pem").toString());
+                .with("ssl.quorum.keyStore.location", FILES.resolve(key).toString())
+                .with(
+                        "ssl.quorum.trustStore.location",
+                        FILES.resolve("member.pem").toString());
     }
 
     private static ServerOptions withSasl(ServerOptions options, boolean learner, boolean server) {
@@ -141,11 +143,11 @@ class SecureEnsembleTest {
     private static ServerOptions withSinglePurposes(ServerOptions options, Path clientKey) {
         return withTls(options, "server-only.pem", true, false)
                 .with(
-                        PeerOptions.TRUST_STORE,
+                        "ssl.quorum.trustStore.location",
                         FILES.resolve("server-authority.pem").toString())
-                .with(PeerOptions.CLIENT_KEY_STORE, clientKey.toString())
+                .with("ssl.quorum.client.keyStore.location", clientKey.toString())
                 .with(
-                        PeerOptions.SERVER_TRUST_STORE,
+                        "ssl.quorum.server.trustStore.location",
                         FILES.resolve("client-authority.pem").toString())
                 .with(AdminOptions.ENABLED, true)
                 .with(AdminOptions.PORT, 0);

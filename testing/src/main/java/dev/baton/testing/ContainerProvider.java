@@ -1,11 +1,13 @@
 package dev.baton.testing;
 
+import dev.baton.data.InternalApi;
 import java.util.Optional;
 
 /**
  * Starts the ensembles of {@link Backend#CONTAINERS}. {@link BatonTest} finds the implementation with
  * {@link java.util.ServiceLoader}, because Testcontainers is an optional dependency.
  */
+@InternalApi
 public interface ContainerProvider {
     /** Returns why containers cannot be started here, such as a missing Docker engine, or empty if they can. */
     Optional<String> unavailableReason();

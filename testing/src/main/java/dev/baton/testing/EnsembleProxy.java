@@ -1,5 +1,6 @@
 package dev.baton.testing;
 
+import dev.baton.data.InternalApi;
 import dev.baton.testing.FaultProxy.Direction;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>The proxy has three ports per member: for clients, learners and elections. It recognizes a connection from a
  * member by its source address. The control port accepts one command per connection, for example {@code drop 1 2}.
  */
+@InternalApi
 public final class EnsembleProxy {
     /** The port that accepts commands. */
     public static final int CONTROL_PORT = 4000;

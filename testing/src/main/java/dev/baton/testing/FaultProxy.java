@@ -2,6 +2,7 @@ package dev.baton.testing;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.internal.Durations;
+import dev.baton.data.InternalApi;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -93,6 +94,7 @@ public final class FaultProxy implements AutoCloseable {
      * @throws UncheckedIOException if there is no free port
      */
     @CheckReturnValue
+    @InternalApi
     public static FaultProxy to(String server, TrafficRecorder recorder) {
         return start(server, recorder, new FaultLog());
     }

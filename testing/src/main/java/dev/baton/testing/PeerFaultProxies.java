@@ -1,6 +1,7 @@
 package dev.baton.testing;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.data.InternalApi;
 import dev.baton.testing.FaultProxy.Direction;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
  * <p>Baton members advertise the host in their own entry to each other. To keep them from bypassing the proxies, set
  * that host to {@code 0.0.0.0}.
  */
+@InternalApi
 public final class PeerFaultProxies implements AutoCloseable {
     /**
      * The ports on which a member accepts connections from other members.

@@ -1,5 +1,6 @@
 package dev.baton.testing;
 
+import dev.baton.data.InternalApi;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * A registry of the servers of the currently running {@link BatonTest} classes, for test frameworks that cannot use
  * JUnit's parameter resolution.
  */
+@InternalApi
 public final class RunningServers {
     private static final Map<Class<?>, TestServers> OF_CLASSES = new ConcurrentHashMap<>();
 

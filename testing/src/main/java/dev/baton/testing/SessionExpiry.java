@@ -3,6 +3,7 @@ package dev.baton.testing;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.ServerAddress;
+import dev.baton.data.InternalApi;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -23,6 +24,7 @@ import javax.crypto.spec.SecretKeySpec;
  * Expires sessions on servers that have no API for it, such as those in containers. It resumes the session on a second
  * connection and closes it there, so the owning client finds its session expired.
  */
+@InternalApi
 public final class SessionExpiry {
     private static final int PASSWORD_BYTES = 16;
     private static final long APACHE_SALT = 0xB3415C00L;

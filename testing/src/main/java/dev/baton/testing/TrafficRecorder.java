@@ -1,5 +1,6 @@
 package dev.baton.testing;
 
+import dev.baton.data.InternalApi;
 import dev.baton.testing.FaultProxy.Direction;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -13,6 +14,7 @@ import java.util.Map;
  * Records the traffic through a {@link FaultProxy} as protocol frames. Only bytes that the proxy has forwarded are
  * recorded. All frames are kept in memory until {@link #clear()} is called. This class is thread-safe.
  */
+@InternalApi
 public final class TrafficRecorder {
     private static final int LENGTH_BYTES = 4;
 

@@ -1,5 +1,6 @@
 package dev.baton.bindings.jdbc;
 
+import dev.baton.data.InternalApi;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -9,4 +10,7 @@ import java.util.Optional;
  * @param rows the number of items that have not reached their queues yet
  * @param oldest when the oldest of them was written, by its producer's clock; empty if there is none
  */
-public record OutboxStatus(long rows, Optional<Instant> oldest) {}
+public record OutboxStatus(long rows, Optional<Instant> oldest) {
+    @InternalApi
+    public OutboxStatus {}
+}

@@ -1,5 +1,6 @@
 package dev.baton.client.cache;
 
+import dev.baton.data.InternalApi;
 import dev.baton.data.Stat;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param data the data, which must not be modified; null if the znode has none or the cache does not store data
  */
 public record CachedNode(String path, Stat stat, byte @Nullable [] data) {
+    @InternalApi
     public CachedNode {
         Objects.requireNonNull(path, "path");
         Objects.requireNonNull(stat, "stat");

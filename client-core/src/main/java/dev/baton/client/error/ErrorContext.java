@@ -1,5 +1,6 @@
 package dev.baton.client.error;
 
+import dev.baton.data.InternalApi;
 import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,9 @@ public record ErrorContext(
         @Nullable String path,
         long zxid,
         @Nullable RequestDiagnostics diagnostics) implements Serializable {
+    @InternalApi
+    public ErrorContext {}
+
     /** Creates a context without diagnostics. */
     public ErrorContext(String operation, @Nullable String path, long zxid) {
         this(operation, path, zxid, null);

@@ -1,5 +1,6 @@
 package dev.baton.client.error;
 
+import dev.baton.data.InternalApi;
 import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ public record RequestDiagnostics(
         long elapsedMillis,
         int sendCount)
         implements Serializable {
+    @InternalApi
+    public RequestDiagnostics {}
+
     @Override
     public String toString() {
         return "server=" + (server == null ? "none" : server) + " session=0x" + Long.toHexString(sessionId)

@@ -1,5 +1,6 @@
 package dev.baton.client.event;
 
+import dev.baton.data.InternalApi;
 import java.util.Objects;
 
 /**
@@ -20,6 +21,7 @@ public record ConnectionStateChange(
         String detail,
         long oldSessionId,
         long newSessionId) {
+    @InternalApi
     public ConnectionStateChange {
         Objects.requireNonNull(previous, "previous");
         Objects.requireNonNull(state, "state");

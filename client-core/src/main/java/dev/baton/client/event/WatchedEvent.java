@@ -1,5 +1,6 @@
 package dev.baton.client.event;
 
+import dev.baton.data.InternalApi;
 import dev.baton.data.WatchEventType;
 import java.util.Objects;
 
@@ -17,6 +18,7 @@ public record WatchedEvent(WatchEventType type, String path, long zxid) {
      */
     public static final long ZXID_UNKNOWN = -1;
 
+    @InternalApi
     public WatchedEvent {
         Objects.requireNonNull(type, "type");
         Objects.requireNonNull(path, "path");

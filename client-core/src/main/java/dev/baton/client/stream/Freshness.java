@@ -1,5 +1,6 @@
 package dev.baton.client.stream;
 
+import dev.baton.data.InternalApi;
 import java.time.Instant;
 
 /**
@@ -10,6 +11,9 @@ import java.time.Instant;
  * @param zxid the last transaction that the cache reflects
  */
 public record Freshness(Level level, Instant since, long zxid) {
+    @InternalApi
+    public Freshness {}
+
     /** Indicates whether a cache is currently receiving changes. */
     public enum Level {
         /** The cache applies each change as the server reports it. */

@@ -1,5 +1,6 @@
 package dev.baton.client.stream;
 
+import dev.baton.data.InternalApi;
 import dev.baton.data.Stat;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ public sealed interface StreamItem {
         /** The value of {@link #zxid()} if the transaction is not known. */
         public static final long ZXID_UNKNOWN = -1;
 
+        @InternalApi
         public Change {
             Objects.requireNonNull(type, "type");
             Objects.requireNonNull(path, "path");
@@ -53,6 +55,7 @@ public sealed interface StreamItem {
      * separate changes.
      */
     record Gap(String path, long fromZxid, long toZxid) implements StreamItem {
+        @InternalApi
         public Gap {
             Objects.requireNonNull(path, "path");
         }
@@ -65,5 +68,8 @@ public sealed interface StreamItem {
      * @param fromZxid the last transaction that the stream reflected before it resynced; 0 at the start
      * @param toZxid the last transaction that the stream reflects now
      */
-    record Resynced(long fromZxid, long toZxid) implements StreamItem {}
+    record Resynced(long fromZxid, long toZxid) implements StreamItem {
+        @InternalApi
+        public Resynced {}
+    }
 }

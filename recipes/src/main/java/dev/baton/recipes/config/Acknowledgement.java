@@ -1,5 +1,7 @@
 package dev.baton.recipes.config;
 
+import dev.baton.data.InternalApi;
+
 /**
  * An instance's latest report on the version that it received.
  *
@@ -8,4 +10,7 @@ package dev.baton.recipes.config;
  * @param applied whether the instance has applied the version
  * @param message the error if the instance failed to apply the version; otherwise empty
  */
-public record Acknowledgement(String instanceId, long number, boolean applied, String message) {}
+public record Acknowledgement(String instanceId, long number, boolean applied, String message) {
+    @InternalApi
+    public Acknowledgement {}
+}

@@ -1,6 +1,7 @@
 package dev.baton.recipes.config;
 
 import dev.baton.client.internal.Arguments;
+import dev.baton.data.InternalApi;
 import java.util.List;
 
 /**
@@ -10,6 +11,7 @@ import java.util.List;
  * @param all one acknowledgement for each live instance, sorted by id
  */
 public record Acknowledgements(long number, List<Acknowledgement> all) {
+    @InternalApi
     public Acknowledgements {
         all = List.copyOf(all);
     }

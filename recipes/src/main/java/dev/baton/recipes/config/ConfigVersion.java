@@ -1,5 +1,6 @@
 package dev.baton.recipes.config;
 
+import dev.baton.data.InternalApi;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -28,6 +29,7 @@ public record ConfigVersion(
     /** The empty configuration before the first publication. */
     public static final ConfigVersion NONE = new ConfigVersion(0, Collections.emptySortedMap(), "", "", 0, "");
 
+    @InternalApi
     public ConfigVersion {
         values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
     }
@@ -40,7 +42,10 @@ public record ConfigVersion(
      * @param after the later value; null if the key was removed
      */
     public record Difference(
-            String key, @Nullable String before, @Nullable String after) {}
+            String key, @Nullable String before, @Nullable String after) {
+        @InternalApi
+        public Difference {}
+    }
 
     /** Returns the differences from an earlier version, sorted by key. */
     public List<Difference> since(ConfigVersion earlier) {

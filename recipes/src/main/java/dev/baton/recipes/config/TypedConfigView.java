@@ -7,6 +7,7 @@ import dev.baton.client.internal.EventFutures;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.internal.node.Listeners;
 import java.time.Duration;
 import java.util.Objects;
@@ -46,7 +47,10 @@ public final class TypedConfigView<T> implements AutoCloseable {
      * @param version the version
      * @param cause the exception thrown by the codec or the check
      */
-    public record Failure(ConfigVersion version, Throwable cause) {}
+    public record Failure(ConfigVersion version, Throwable cause) {
+        @InternalApi
+        public Failure {}
+    }
 
     /** The last valid value with its version, plus the conversion failure of any later version. */
     private record State<T>(

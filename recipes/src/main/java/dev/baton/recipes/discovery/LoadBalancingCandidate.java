@@ -1,5 +1,7 @@
 package dev.baton.recipes.discovery;
 
+import dev.baton.data.InternalApi;
+
 /**
  * An instance that a {@link LoadBalancingPolicy} can choose, with this process's call statistics for it.
  *
@@ -8,4 +10,7 @@ package dev.baton.recipes.discovery;
  * @param cost the expected cost of the next call, relative to other candidates: the number of calls in flight plus one,
  *     times the average latency, doubled for each consecutive failure
  */
-public record LoadBalancingCandidate(ServiceInstance instance, int inFlight, double cost) {}
+public record LoadBalancingCandidate(ServiceInstance instance, int inFlight, double cost) {
+    @InternalApi
+    public LoadBalancingCandidate {}
+}

@@ -1,5 +1,6 @@
 package dev.baton.recipes.discovery;
 
+import dev.baton.data.InternalApi;
 import java.util.List;
 
 /**
@@ -15,6 +16,7 @@ public record ServiceSnapshot(List<ServiceInstance> instances, List<String> susp
     /** The empty snapshot that a view has before its first read. */
     static final ServiceSnapshot NONE = new ServiceSnapshot(List.of(), List.of(), false);
 
+    @InternalApi
     public ServiceSnapshot {
         instances = List.copyOf(instances);
         suspectIds = List.copyOf(suspectIds);

@@ -1,5 +1,6 @@
 package dev.baton.recipes.group;
 
+import dev.baton.data.InternalApi;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param fencingToken the zxid that created the member's znode; a member that joins later has a larger one
  */
 public record GroupMember(String id, byte[] data, long fencingToken) {
+    @InternalApi
+    public GroupMember {}
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof GroupMember that

@@ -1,5 +1,6 @@
 package dev.baton.recipes.group;
 
+import dev.baton.data.InternalApi;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,6 +12,7 @@ import java.util.Optional;
  *     known members
  */
 public record GroupSnapshot(List<GroupMember> members, boolean current) {
+    @InternalApi
     public GroupSnapshot {
         members = List.copyOf(members);
     }

@@ -1,5 +1,6 @@
 package dev.baton.recipes.leader;
 
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.internal.contention.ParticipantInspector;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -15,6 +16,8 @@ import java.util.Optional;
  */
 public record Participant(
         String id, String participantPath, long fencingToken, long sessionId, Optional<String> value) {
+    @InternalApi
+    public Participant {}
 
     static Participant of(String path, byte[] data, long token, long sessionId) {
         String id = ParticipantInspector.isRevocationRequested(data) ? "" : new String(data, StandardCharsets.UTF_8);

@@ -7,6 +7,7 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
@@ -48,6 +49,7 @@ public final class LockInspector {
      *     holds the write lock
      */
     public record LockStatus(String path, List<LockParticipant> holders, List<LockParticipant> waiters) {
+        @InternalApi
         public LockStatus {
             holders = List.copyOf(holders);
             waiters = List.copyOf(waiters);

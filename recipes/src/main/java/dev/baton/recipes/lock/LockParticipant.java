@@ -1,6 +1,7 @@
 package dev.baton.recipes.lock;
 
 import dev.baton.client.NodeData;
+import dev.baton.data.InternalApi;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -17,6 +18,9 @@ import java.util.Optional;
 public record LockParticipant(
         String participantPath, long fencingToken, long sessionId, Instant since, Optional<LockOwner> owner) {
     private static final byte[] NOTHING = {};
+
+    @InternalApi
+    public LockParticipant {}
 
     /** Returns the participant that a znode represents. */
     static LockParticipant of(String path, NodeData node) {

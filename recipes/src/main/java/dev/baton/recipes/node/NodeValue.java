@@ -7,6 +7,7 @@ import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Listeners;
@@ -83,7 +84,10 @@ public final class NodeValue<T> implements AutoCloseable {
      * @param modifiedMillis the server's time of that transaction, which disambiguates zxids that a rebuilt ensemble
      *     has reused; 0 if the znode did not exist
      */
-    public record Versioned<T>(Optional<T> value, long zxid, long modifiedMillis) {}
+    public record Versioned<T>(Optional<T> value, long zxid, long modifiedMillis) {
+        @InternalApi
+        public Versioned {}
+    }
 
     private NodeValue(BatonClient client, String path, DataCodec<T> codec) {
         this.updater = new BatchedNodeUpdater(client, path);

@@ -3,6 +3,7 @@ package dev.baton.recipes.queue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeChildren;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Instant;
@@ -35,6 +36,9 @@ public record QueueStatus(
         int delayed,
         Optional<Instant> oldest,
         int deadLetters) {
+    @InternalApi
+    public QueueStatus {}
+
     /** Reads the status. Must be called on the event loop. */
     static CompletableFuture<QueueStatus> read(BatonClient client, QueueLayout layout, long nowMillis) {
         CompletableFuture<Void> synced = Requests.syncUnlessReadOnly(client, layout.path);

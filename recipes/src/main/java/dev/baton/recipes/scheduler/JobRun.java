@@ -1,5 +1,6 @@
 package dev.baton.recipes.scheduler;
 
+import dev.baton.data.InternalApi;
 import java.time.Instant;
 
 /**
@@ -25,6 +26,8 @@ public record JobRun(
         String message,
         boolean manual,
         int attempt) {
+    @InternalApi
+    public JobRun {}
 
     /** Returns a copy that has ended at the given time. */
     JobRun endedAt(long millis, JobOutcome how, String why) {

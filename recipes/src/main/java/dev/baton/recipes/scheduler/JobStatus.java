@@ -1,5 +1,6 @@
 package dev.baton.recipes.scheduler;
 
+import dev.baton.data.InternalApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,6 +36,7 @@ public record JobStatus(
         List<JobRun> history) {
 
     /** Creates a status with a defensive copy of the history. */
+    @InternalApi
     public JobStatus {
         history = List.copyOf(history);
     }

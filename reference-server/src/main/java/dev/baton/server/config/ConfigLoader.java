@@ -252,12 +252,10 @@ public final class ConfigLoader {
             unusable.put(key, "Option " + shown + ": this version does not support replacing the scheme x509.");
             return;
         }
-        if (key.startsWith(AUTH_PROVIDER)) {
-            add(SecurityOptions.AUTH_PROVIDERS, shown, value);
-            return;
-        }
-        if (key.startsWith(SUPER_USER)) {
-            add(AuthOptions.SUPER_USERS, shown, value);
+        if (key.startsWith(AUTH_PROVIDER) || key.startsWith(SUPER_USER)) {
+            if (!value.isBlank() && !value.trim().equalsIgnoreCase("false")) {
+                options = options.with(key, value);
+            }
             return;
         }
         if (UnsupportedKeys.isMissingProtection(key, value)) {
@@ -277,20 +275,6 @@ public final class ConfigLoader {
             mistypedTls.put(unknown, nearest);
         } else {
             (strict ? problems : warnings).add(unknown);
-        }
-    }
-
-    /** Adds one authentication provider or super user, whose key can have any suffix. */
-    private void add(ServerOption<List<String>> all, String shown, String value) {
-        if (value.isBlank() || value.trim().equalsIgnoreCase("false")) {
-            return;
-        }
-        try {
-            List<String> names = new ArrayList<>(options.get(all));
-            names.addAll(all.parse(value));
-            options = options.with(all, List.copyOf(names));
-        } catch (InvalidOptionException e) {
-            problems.add(String.valueOf(e.getMessage()).replace("Option " + all.key() + ":", "Option " + shown + ":"));
         }
     }
 
@@ -395,9 +379,9 @@ public final class ConfigLoader {
     /** Returns false only if the server entry and an option specify different ports, and reports that. */
     private boolean fitsClientPorts(EnsembleMember self, List<String> report) {
         String entry = "server." + self.serverId();
-        if (self.secureClient().isPresent()
-                && options.get(SecurityOptions.KEY_STORE).isEmpty()) {
-            warnings.add("Option " + entry + ": the TLS port has no effect without " + SecurityOptions.KEY_STORE + ".");
+        if (self.secureClient().isPresent() && !SecurityOptions.TLS.keyStore.isSet(options)) {
+            warnings.add("Option " + entry + ": the TLS port has no effect without "
+                    + SecurityOptions.TLS.keyStore.location() + ".");
         }
         return fits(entry, self.client(), OptionTable.CLIENT_PORT, OptionTable.CLIENT_PORT_ADDRESS, report)
                 && fits(
@@ -491,10 +475,10 @@ public final class ConfigLoader {
      */
     private void skipOptionalTls() {
         if (options.hasPlainPort()) {
-            skipWithout(SecurityOptions.KEY_STORE, SecurityOptions.SECURE_CLIENT_PORT);
+            skipWithout(SecurityOptions.TLS.keyStore.location(), SecurityOptions.SECURE_CLIENT_PORT);
         }
         if (!options.get(PeerOptions.SSL_QUORUM)) {
-            skipWithout(PeerOptions.KEY_STORE, PeerOptions.PORT_UNIFICATION);
+            skipWithout(PeerOptions.TLS.keyStore.location(), PeerOptions.PORT_UNIFICATION);
         }
     }
 

@@ -170,7 +170,7 @@ public final class ContainerEnvironment {
             return;
         }
         try {
-            option.parse(value);
+            option.read(value);
         } catch (InvalidOptionException e) {
             refuse(variable, value, option.allowed());
         }
@@ -181,8 +181,7 @@ public final class ContainerEnvironment {
         List<String> entries = new ArrayList<>();
         for (String word : SPACES.split(value(variable))) {
             String[] parts = word.split("[=:]", 2);
-            boolean isOption =
-                    OptionTable.rows().stream().anyMatch(row -> row.key().equals(parts[0]));
+            boolean isOption = OptionTable.find(parts[0]) != null;
             // Skipping a misspelled member, or an option that a space separates from its value, would lose a setting.
             boolean isNeeded = isOption || variable == ContainerVariable.ZOO_SERVERS;
             if (parts.length == 2 && (isOption || !isNeeded || isMemberEntry(parts[0], parts[1]))) {

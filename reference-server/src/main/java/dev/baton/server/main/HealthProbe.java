@@ -88,8 +88,10 @@ public final class HealthProbe {
     private static Socket encrypt(Socket socket, InetSocketAddress address, ServerOptions client)
             throws IOException, GeneralSecurityException {
         return KeyFiles.clientContext(
-                        TlsStores.keyStores(client).get(SecurityOptions.KEY_STORE.key()),
-                        TlsStores.trustStores(client).get(SecurityOptions.TRUST_STORE.key()))
+                        TlsStores.keyStores(client)
+                                .get(SecurityOptions.TLS.keyStore.location().key()),
+                        TlsStores.trustStores(client)
+                                .get(SecurityOptions.TLS.trustStore.location().key()))
                 .getSocketFactory()
                 .createSocket(socket, address.getHostString(), address.getPort(), true);
     }

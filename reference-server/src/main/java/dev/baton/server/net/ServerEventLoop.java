@@ -13,11 +13,16 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
@@ -27,6 +32,7 @@ import java.util.function.LongPredicate;
  */
 public final class ServerEventLoop implements AutoCloseable {
     private static final long SHUTDOWN_SECONDS_MAX = 10;
+    private static final long ANSWER_SECONDS_MAX = 30;
 
     /**
      * How long to spin before sleeping: slightly longer than a client on the same machine takes between a reply and its
@@ -202,9 +208,42 @@ public final class ServerEventLoop implements AutoCloseable {
         return socketChannels;
     }
 
-    /** Returns whether the caller is on the event loop. */
-    public boolean isCurrentThread() {
-        return loop.inEventLoop();
+    /**
+     * Runs a task on the event loop and returns its result.
+     *
+     * @throws IllegalStateException as {@link #resultOf} does
+     */
+    public <T> T await(Callable<T> work) {
+        return resultOf(submit(work));
+    }
+
+    /** Queues a task whose result another thread will wait for. The future fails if the event loop has stopped. */
+    public <T> Future<T> submit(Callable<T> work) {
+        if (loop.inEventLoop()) {
+            return CompletableFuture.failedFuture(new IllegalStateException(
+                    "this method waits for the event loop, so the event loop must not call it"));
+        }
+        try {
+            return loop.submit(work);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Waits for a {@linkplain #submit submitted} task.
+     *
+     * @throws IllegalStateException if the task fails or takes more than 30 s, or if this thread is interrupted
+     */
+    public static <T> T resultOf(Future<T> work) {
+        try {
+            return work.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IllegalStateException("the server's event loop is not responding", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while waiting for the server's event loop", e);
+        }
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.baton.server.options;
 
+import dev.baton.data.InternalApi;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -7,6 +8,7 @@ import java.util.List;
  * The options for the admin HTTP server and metrics, named as in Apache ZooKeeper. {@link OptionTable#rows()} includes
  * them.
  */
+@InternalApi
 public final class AdminOptions {
     private static final List<ServerOption<?>> ROWS = new ArrayList<>();
     private static final String ADDRESS = "a host name or address, or empty for all addresses";

@@ -1,5 +1,6 @@
 package dev.baton.server.options;
 
+import dev.baton.data.InternalApi;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -7,6 +8,7 @@ import java.util.List;
  * The options for required authentication and for authorization, named as in Apache ZooKeeper.
  * {@link OptionTable#rows()} includes them.
  */
+@InternalApi
 public final class AuthOptions {
     private static final List<ServerOption<?>> ROWS = new ArrayList<>();
 

@@ -1,5 +1,6 @@
 package dev.baton.server.options;
 
+import dev.baton.data.InternalApi;
 import dev.baton.server.statemachine.MemoryBudget;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * {@link ServerOption#description()} explains each option and notes where the default differs. The documentation and
  * {@code --print-config} use this table.
  */
+@InternalApi
 public final class OptionTable {
     private static final List<ServerOption<?>> ROWS = new ArrayList<>();
     private static final int KIB_PER_GIB = 1 << 20;
@@ -463,6 +465,11 @@ public final class OptionTable {
         all.addAll(AuthOptions.rows());
         all.addAll(PeerOptions.rows());
         return List.copyOf(all);
+    }
+
+    /** Returns the option with the given key, or null if there is none. */
+    public static @Nullable ServerOption<?> find(String key) {
+        return rows().stream().filter(row -> row.key().equals(key)).findFirst().orElse(null);
     }
 
     private static <T> ServerOption<T> row(String key, OptionType<T> type, T defaultValue, String text) {

@@ -1,27 +1,21 @@
 package dev.baton.server.options;
 
-import dev.baton.server.net.tls.StoreFile;
+import dev.baton.data.InternalApi;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The options for TLS and client authentication, named as in Apache ZooKeeper. {@link OptionTable#rows()} includes
  * them.
  */
+@InternalApi
 public final class SecurityOptions {
     private static final List<ServerOption<?>> ROWS = new ArrayList<>();
-    private static final int MILLIS_PER_DAY = 86_400_000;
-    static final String PASSWORD = "any text";
 
     private static final String PROVIDERS = "org.apache.zookeeper.server.auth.";
 
     /** The authentication provider that enables SASL. */
     public static final String SASL_PROVIDER = PROVIDERS + "SASLAuthenticationProvider";
-
-    static final String NEWEST_TLS = "TLSv1.3";
-    private static final String OLDEST_TLS = "TLSv1.2";
 
     /** The value of {@link #IDENTITY_SOURCE} that selects the certificate's subject. */
     public static final String SUBJECT = "subject";
@@ -48,87 +42,7 @@ public final class SecurityOptions {
             false,
             "Whether clientPort accepts both TLS and plaintext clients. Use this only while"
                     + " migrating clients to TLS.");
-    public static final ServerOption<String> KEY_STORE = row(
-            "ssl.keyStore.location",
-            OptionType.optionalFiles(),
-            "",
-            "Key store with the server's private key and certificates. If the file changes, it is"
-                    + " reloaded for new connections.");
-    public static final ServerOption<String> KEY_STORE_TYPE = storeType("ssl.keyStore.type", "ssl.keyStore.location");
-    public static final ServerOption<String> KEY_STORE_PASSWORD = row(
-            "ssl.keyStore.password", OptionType.passwords(PASSWORD), "", "Password of the key store and of its key.");
-    public static final ServerOption<String> KEY_STORE_PASSWORD_PATH = passwordPath("ssl.keyStore");
-    public static final ServerOption<String> KEY_STORE_KEY_PATH = row(
-            "ssl.keyStore.keyPath",
-            OptionType.optionalFiles(),
-            "",
-            "PEM file with the private key, if ssl.keyStore.location has only the certificates, as in a Kubernetes Secret.");
-    public static final ServerOption<String> TRUST_STORE = row(
-            "ssl.trustStore.location",
-            OptionType.optionalFiles(),
-            "",
-            "Certificates of trusted clients or of their issuers. Required if ssl.clientAuth is"
-                    + " need. If the file changes, it is reloaded for new connections.");
-    public static final ServerOption<String> TRUST_STORE_TYPE =
-            storeType("ssl.trustStore.type", "ssl.trustStore.location");
-    public static final ServerOption<String> TRUST_STORE_PASSWORD =
-            row("ssl.trustStore.password", OptionType.passwords(PASSWORD), "", "Password of the trust store.");
-    public static final ServerOption<String> TRUST_STORE_PASSWORD_PATH = passwordPath("ssl.trustStore");
-
-    public static final ServerOption<String> SERVER_TRUST_STORE = row(
-            "ssl.server.trustStore.location",
-            OptionType.optionalFiles(),
-            "",
-            "Trust store that the server uses instead of ssl.trustStore, which then applies only to clients that"
-                    + " share these settings.");
-
-    public static final ServerOption<String> SERVER_TRUST_STORE_TYPE =
-            storeType("ssl.server.trustStore.type", "ssl.server.trustStore.location");
-
-    public static final ServerOption<String> SERVER_TRUST_STORE_PASSWORD = row(
-            "ssl.server.trustStore.password",
-            OptionType.passwords(PASSWORD),
-            "",
-            "Password of ssl.server.trustStore.location.");
-
-    public static final ServerOption<String> SERVER_TRUST_STORE_PASSWORD_PATH = passwordPath("ssl.server.trustStore");
-    public static final ServerOption<String> CLIENT_AUTH = row(
-            "ssl.clientAuth",
-            clientAuth(),
-            "need",
-            "Whether clients must present a certificate (need), can present one (want), or are not asked"
-                    + " (none). The subject of a trusted certificate is the x509 identity of the client.");
-    public static final ServerOption<String> PROTOCOL = row(
-            "ssl.protocol",
-            newestTls(),
-            NEWEST_TLS,
-            "Highest TLS version. The server also accepts older versions down to TLSv1.2, unless"
-                    + " ssl.enabledProtocols is set.");
-    public static final ServerOption<List<String>> ENABLED_PROTOCOLS = row(
-            "ssl.enabledProtocols",
-            enabledTls(),
-            List.of(),
-            "TLS versions that the server accepts. If it is empty, ssl.protocol applies.");
-    public static final ServerOption<List<String>> CIPHER_SUITES =
-            row("ssl.ciphersuites", cipherSuites(), List.of(), "Cipher suites that the server accepts.");
-    public static final ServerOption<Boolean> CRL = row(
-            "ssl.crl",
-            OptionType.propertyFlags(),
-            false,
-            "Whether the server refuses clients with a revoked certificate. The revocation lists are in the PEM file of"
-                    + " ssl.trustStore.location. With -Dcom.sun.security.enableCRLDP=true the JDK also downloads lists.");
-    public static final ServerOption<Boolean> OCSP = row(
-            "ssl.ocsp",
-            OptionType.propertyFlags(),
-            false,
-            "Whether the server checks with OCSP if a certificate has been revoked. If the responder"
-                    + " does not answer, the server falls back to revocation lists.");
-    public static final ServerOption<Integer> DETECTION_TIMEOUT = row(
-            "ssl.handshakeDetectionTimeoutMillis",
-            OptionType.propertyInts(1, MILLIS_PER_DAY, "milliseconds"),
-            5_000,
-            "How long a client may take to send its first byte on a port that accepts TLS, before"
-                    + " the server closes the connection.");
+    public static final TlsOptionGroup TLS = new TlsOptionGroup(ROWS, "ssl.", "clients");
     public static final ServerOption<Integer> HANDSHAKES_MAX = row(
             "netty.server.outstandingHandshake.limit",
             OptionType.propertyInts(-1, 1_000_000, "handshakes"),
@@ -142,7 +56,7 @@ public final class SecurityOptions {
             "X509AuthenticationProvider.superUser",
             OptionType.texts("the subject of a certificate, or empty for no super user"),
             "",
-            "Subject of the super user's certificate. A client with this certificate bypasses all" + " ACL checks.");
+            "Subject of the super user's certificate. A client with this certificate bypasses all ACL checks.");
 
     public static final ServerOption<String> IDENTITY_SOURCE = row(
             "X509AuthenticationProvider.clientCertIdType",
@@ -198,79 +112,8 @@ public final class SecurityOptions {
 
     private SecurityOptions() {}
 
-    /**
-     * Returns the supported TLS version to use in place of an unsupported one, or null if the text is not a TLS
-     * version.
-     */
-    private static @Nullable String nearestTls(@Nullable String version) {
-        if (version == null || !isProtocol(version)) {
-            return null;
-        }
-        return version.equals("TLS") || version.equals("SSL") ? NEWEST_TLS : OLDEST_TLS;
-    }
-
-    private static boolean isProtocol(String text) {
-        return text.startsWith("TLS") || text.startsWith("SSL");
-    }
-
-    /**
-     * Returns the given TLS versions without the unsupported ones, or the oldest supported version if none remains.
-     * Returns null if an entry is not a TLS version.
-     */
-    private static @Nullable List<String> supportedTls(@Nullable List<String> versions) {
-        if (versions == null || !versions.stream().allMatch(SecurityOptions::isProtocol)) {
-            return null;
-        }
-        List<String> supported = versions.stream()
-                .filter(List.of(NEWEST_TLS, OLDEST_TLS)::contains)
-                .toList();
-        return supported.isEmpty() ? List.of(OLDEST_TLS) : supported;
-    }
-
-    /** Accepts any version that Apache ZooKeeper accepts for {@code ssl.protocol}. */
-    static OptionType<String> newestTls() {
-        return OptionType.oneOfIgnoringCase(NEWEST_TLS, OLDEST_TLS)
-                .withReplacement((parsed, standard) -> nearestTls(parsed));
-    }
-
-    /** Accepts any list that Apache ZooKeeper accepts for {@code ssl.enabledProtocols}. */
-    static OptionType<List<String>> enabledTls() {
-        return OptionType.wordsOf(NEWEST_TLS, OLDEST_TLS).withReplacement((parsed, standard) -> supportedTls(parsed));
-    }
-
-    /** Accepts the policies for certificates, and replaces any other text with the strictest one. */
-    static OptionType<String> clientAuth() {
-        return OptionType.oneOfIgnoringCase("need", "want", "none").withReplacement((parsed, standard) -> "need");
-    }
-
-    static OptionType<List<String>> cipherSuites() {
-        return OptionType.words("JDK cipher suite names, separated by commas, or empty for the JDK's defaults");
-    }
-
-    /** Accepts the key store types and the empty string. */
-    static OptionType<String> storeTypes() {
-        return OptionType.oneOfIgnoringCase(
-                Stream.concat(Stream.of(""), StoreFile.TYPES.stream()).toArray(String[]::new));
-    }
-
     static List<ServerOption<?>> rows() {
         return ROWS;
-    }
-
-    private static ServerOption<String> storeType(String key, String of) {
-        return row(
-                key,
-                storeTypes(),
-                "",
-                "Format of " + of + ". If it is empty, it is inferred from the file extension: .jks, .p12 or .pem.");
-    }
-
-    private static ServerOption<String> passwordPath(String store) {
-        return row(
-                store + ".passwordPath",
-                OptionType.optionalFiles(),
-                "",
-                "File that contains the password. It overrides " + store + ".password.");
     }
 
     private static <T> ServerOption<T> row(String key, OptionType<T> type, T defaultValue, String text) {

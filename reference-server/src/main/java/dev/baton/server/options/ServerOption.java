@@ -1,5 +1,6 @@
 package dev.baton.server.options;
 
+import dev.baton.data.InternalApi;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the value
  */
+@InternalApi
 public final class ServerOption<T> {
     private final String key;
     private final String property;
@@ -75,19 +77,13 @@ public final class ServerOption<T> {
      *     value and the allowed values
      */
     public Reading<T> read(String text) {
-        T parsed;
-        try {
-            parsed = type.parse(text.trim());
-        } catch (IllegalArgumentException e) {
-            parsed = null;
-        }
+        T parsed = parseOrNull(text);
         if (parsed != null && type.accepts(parsed)) {
             return new Reading<>(parsed, null);
         }
         T other = type.replacement().choose(parsed, defaultValue);
         if (other == null) {
-            // Report the printed form, which masks secrets.
-            throw refused(parsed == null ? text : type.print(parsed));
+            throw refused(text, parsed);
         }
         return new Reading<>(
                 other,
@@ -96,12 +92,24 @@ public final class ServerOption<T> {
     }
 
     /**
-     * Like {@link #read}, but returns only the value and discards any warning.
+     * Like {@link #read}, but replaces no value.
      *
      * @throws InvalidOptionException if the value is not allowed
      */
     public T parse(String text) {
-        return read(text).value();
+        T parsed = parseOrNull(text);
+        if (parsed == null || !type.accepts(parsed)) {
+            throw refused(text, parsed);
+        }
+        return parsed;
+    }
+
+    private @Nullable T parseOrNull(String text) {
+        try {
+            return type.parse(text.trim());
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
     }
 
     /**
@@ -120,6 +128,11 @@ public final class ServerOption<T> {
     /** Returns the value as text for a configuration file. Passwords are masked with asterisks. */
     public String format(T value) {
         return type.print(value);
+    }
+
+    private InvalidOptionException refused(String text, @Nullable T parsed) {
+        // Report the printed form, which masks secrets.
+        return refused(parsed == null ? text : type.print(parsed));
     }
 
     private InvalidOptionException refused(String value) {

@@ -1,11 +1,14 @@
 package dev.baton.server.options;
 
+import dev.baton.data.InternalApi;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.ensemble.EnsembleMember.ClientAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class ServerOptions {
     /** The placeholder server ID of a standalone server. */
     private static final long NO_ID = -1;
+
+    private static final String PREFIX = "zookeeper.";
 
     /** The default options. */
     public static final ServerOptions DEFAULT = new ServerOptions(Map.of(), null, NO_ID, null);
@@ -39,12 +44,14 @@ public final class ServerOptions {
 
     /** Returns the value of an option, or its default. */
     @SuppressWarnings("unchecked") // with() stores only values of the option's own type
+    @InternalApi
     public <T> T get(ServerOption<T> option) {
         Object value = values.get(option);
         return value == null ? option.defaultValue() : (T) value;
     }
 
     /** Returns whether the option was set, even if its value is the default. */
+    @InternalApi
     public boolean isSet(ServerOption<?> option) {
         return values.containsKey(option);
     }
@@ -54,6 +61,7 @@ public final class ServerOptions {
      *
      * @throws InvalidOptionException if the value is not allowed
      */
+    @InternalApi
     public <T> ServerOptions with(ServerOption<T> option, T value) {
         Map<ServerOption<?>, Object> changed = new LinkedHashMap<>(values);
         changed.put(option, option.validate(value));
@@ -61,17 +69,42 @@ public final class ServerOptions {
     }
 
     /**
-     * Returns a copy with the given option set to a value parsed from text.
+     * Returns a copy with an option set as in {@code zoo.cfg}, for example {@code with("maxClientCnxns", "100")}. The
+     * page "Server options" lists the keys and their units. A key that begins with {@code authProvider.} or
+     * {@code superUser.} adds to the earlier ones.
      *
-     * @throws InvalidOptionException if the value is not allowed
+     * @throws InvalidOptionException if the key is unknown or the value is not allowed, even where a configuration
+     *     file would cause only a warning
      */
-    public <T> ServerOptions withText(ServerOption<T> option, String text) {
+    public ServerOptions with(String key, String value) {
+        String bare = key.startsWith(PREFIX) ? key.substring(PREFIX.length()) : key;
+        if (bare.startsWith("authProvider.")) {
+            return withAdded(SecurityOptions.AUTH_PROVIDERS, value);
+        }
+        if (bare.startsWith("superUser.")) {
+            return withAdded(AuthOptions.SUPER_USERS, value);
+        }
+        ServerOption<?> option = OptionTable.find(bare);
+        if (option == null) {
+            throw new InvalidOptionException("Option " + key + " is not known. "
+                    + (EnsembleConfig.Builder.isMemberKey(bare)
+                            ? "Pass the entries of all members to withEnsemble."
+                            : "See 'Server options' for the supported keys."));
+        }
+        return withParsed(option, value);
+    }
+
+    private <T> ServerOptions withParsed(ServerOption<T> option, String text) {
         return with(option, option.parse(text));
     }
 
-    /**
-     * Sets the snapshot directory. It also holds the transaction log, unless {@link OptionTable#DATA_LOG_DIR} is set.
-     */
+    private ServerOptions withAdded(ServerOption<List<String>> option, String text) {
+        List<String> all = new ArrayList<>(get(option));
+        all.addAll(option.parse(text));
+        return with(option, List.copyOf(all));
+    }
+
+    /** Sets the snapshot directory. It also holds the transaction log, unless {@code dataLogDir} is set. */
     public ServerOptions withDataDir(Path dir) {
         return with(OptionTable.DATA_DIR, dir);
     }
@@ -95,10 +128,21 @@ public final class ServerOptions {
     /**
      * Makes the server a member of an ensemble.
      *
-     * @param config the configuration with every member, including this one. It must be the same on all members
-     * @param ownServerId this member's server ID
-     * @throws InvalidOptionException if the configuration has no member with this ID
+     * @param entries the {@code server.N} lines of {@code zoo.cfg} for all members, including this one, and any
+     *     {@code group} and {@code weight} lines. They must be the same on all members
+     * @param ownServerId this member's server ID, which replaces the {@code myid} file
+     * @throws InvalidOptionException if an entry is invalid, or if none has this ID
      */
+    public ServerOptions withEnsemble(String entries, long ownServerId) {
+        try {
+            return withEnsembleConfig(EnsembleConfig.parse(entries), ownServerId);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidOptionException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Like {@link #withEnsemble}, for entries that are already parsed. */
+    @InternalApi
     public ServerOptions withEnsembleConfig(EnsembleConfig config, long ownServerId) {
         if (!config.members().containsKey(ownServerId)) {
             throw new InvalidOptionException(
@@ -122,6 +166,7 @@ public final class ServerOptions {
     }
 
     /** Returns the configuration of the ensemble, or an empty value for a standalone server. */
+    @InternalApi
     public Optional<EnsembleConfig> ensembleConfig() {
         return Optional.ofNullable(ensembleConfig);
     }
@@ -158,7 +203,7 @@ public final class ServerOptions {
         return withOwnEntry().get(OptionTable.CLIENT_PORT_ADDRESS);
     }
 
-    /** Like {@link #clientPort()}, for TLS clients. Returns {@link SecurityOptions#NO_PORT} if there is no such port. */
+    /** Like {@link #clientPort()}, for TLS clients. Returns -1 if there is no such port. */
     public int secureClientPort() {
         return withOwnEntry().get(SecurityOptions.SECURE_CLIENT_PORT);
     }
@@ -189,11 +234,11 @@ public final class ServerOptions {
      * Returns a copy with the client addresses of a member's entry. The options keep their values for the ports and
      * hosts that the entry leaves out.
      */
+    @InternalApi
     public ServerOptions withClientAddressOf(EnsembleMember entry) {
         ServerOptions plain = withAddress(entry.client(), OptionTable.CLIENT_PORT, OptionTable.CLIENT_PORT_ADDRESS);
         // A reconfiguration can give a TLS port to a member that has no key. It can still serve plaintext.
-        if (plain.isSet(OptionTable.CLIENT_PORT)
-                && get(SecurityOptions.KEY_STORE).isEmpty()) {
+        if (plain.isSet(OptionTable.CLIENT_PORT) && !SecurityOptions.TLS.keyStore.isSet(this)) {
             return plain;
         }
         return plain.withAddress(
@@ -229,7 +274,7 @@ public final class ServerOptions {
     }
 
     /**
-     * Returns all options as lines of a configuration file, in the order of {@link OptionTable}. Passwords are masked
+     * Returns all options as lines of a configuration file. Passwords are masked
      * with asterisks.
      */
     public String format() {

@@ -33,12 +33,11 @@ final class AdminTls {
             return null;
         }
         boolean certificates = options.get(AdminOptions.NEED_CLIENT_AUTH);
-        require(options, PeerOptions.KEY_STORE, "a file with the server's key and certificates");
-        if (certificates && PeerSecurityMapper.TLS.acceptingTrust(options) == null) {
-            require(options, PeerOptions.TRUST_STORE, "a file with the certificates to trust");
+        require(options, PeerOptions.TLS.keyStore.location(), "a file with the server's key and certificates");
+        if (certificates && TlsMapper.MEMBERS.acceptingTrust(options) == null) {
+            require(options, PeerOptions.TLS.trustStore.location(), "a file with the certificates to trust");
         }
-        TlsMaterial material =
-                PeerSecurityMapper.TLS.accepting(options, certificates ? ClientAuth.NEED : ClientAuth.WANT);
+        TlsMaterial material = TlsMapper.MEMBERS.accepting(options, certificates ? ClientAuth.NEED : ClientAuth.WANT);
         return new AdminHttpServer.Tls(
                 material, !options.get(AdminOptions.FORCE_HTTPS), ClientTls.identityRule(options));
     }

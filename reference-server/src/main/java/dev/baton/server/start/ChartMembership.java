@@ -1,5 +1,6 @@
 package dev.baton.server.start;
 
+import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.OptionTable;
@@ -8,7 +9,10 @@ import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
 import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.server.zab.log.Zxid;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The safety checks for a member whose server entries come from the Helm chart ({@code membershipOwner=helm}).
@@ -19,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * see the previous size, so each member checks the list that it has stored, and each list that it learns from others.
  */
 public final class ChartMembership {
+    private static final Logger LOG = LoggerFactory.getLogger(ChartMembership.class);
+
     private ChartMembership() {}
 
     static boolean applies(ServerOptions options) {
@@ -42,7 +48,7 @@ public final class ChartMembership {
      *
      * @throws StorageException if the change from one of them to the server entries is not safe
      */
-    public static RecoveredState checkStored(ServerOptions options, RecoveredState state) {
+    static RecoveredState checkStored(ServerOptions options, RecoveredState state) {
         EnsembleRecord stored = state.ensemble();
         String refusal = refusal(options, stored.active());
         if (refusal == null) {
@@ -62,10 +68,28 @@ public final class ChartMembership {
     }
 
     /**
+     * Checks each member list that the running server learns from the others.
+     *
+     * @param terminate terminates the server with the given reason, if the change from a list is not safe
+     */
+    public static void checkLearned(ServerOptions options, ServerDriver driver, Consumer<String> terminate) {
+        driver.onEnsembleChange(change -> {
+            String refusal = refusal(options, change.active());
+            if (refusal != null) {
+                // Stop before this member joins the ensemble. If it reported ready, the rolling update would go on to
+                // restart the other members with the unsafe member list.
+                driver.stop();
+                LOG.error(refusal);
+                terminate.accept("unsafe change of the number of members");
+            }
+        });
+    }
+
+    /**
      * Returns why changing from the given member list to the configured server entries is unsafe, or null if it is
      * safe.
      */
-    public static @Nullable String refusal(ServerOptions options, @Nullable EnsembleConfig previous) {
+    private static @Nullable String refusal(ServerOptions options, @Nullable EnsembleConfig previous) {
         EnsembleConfig next = options.ensembleConfig().orElse(null);
         if (previous == null || next == null || !applies(options) || options.get(OptionTable.FORCE_MEMBERS)) {
             return null;

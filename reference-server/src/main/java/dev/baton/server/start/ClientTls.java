@@ -12,30 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks the TLS options for clients and creates the TLS material from them. */
 final class ClientTls {
-    static final TlsOptionGroup GROUP = new TlsOptionGroup(
-            new TlsOptionGroup.Store(
-                    SecurityOptions.KEY_STORE,
-                    SecurityOptions.KEY_STORE_TYPE,
-                    SecurityOptions.KEY_STORE_PASSWORD,
-                    SecurityOptions.KEY_STORE_PASSWORD_PATH,
-                    SecurityOptions.KEY_STORE_KEY_PATH),
-            new TlsOptionGroup.Store(
-                    SecurityOptions.TRUST_STORE,
-                    SecurityOptions.TRUST_STORE_TYPE,
-                    SecurityOptions.TRUST_STORE_PASSWORD,
-                    SecurityOptions.TRUST_STORE_PASSWORD_PATH),
-            new TlsOptionGroup.Store(
-                    SecurityOptions.SERVER_TRUST_STORE,
-                    SecurityOptions.SERVER_TRUST_STORE_TYPE,
-                    SecurityOptions.SERVER_TRUST_STORE_PASSWORD,
-                    SecurityOptions.SERVER_TRUST_STORE_PASSWORD_PATH),
-            SecurityOptions.CLIENT_AUTH,
-            SecurityOptions.PROTOCOL,
-            SecurityOptions.ENABLED_PROTOCOLS,
-            SecurityOptions.CIPHER_SUITES,
-            SecurityOptions.CRL,
-            SecurityOptions.OCSP);
-
     private ClientTls() {}
 
     /**
@@ -53,14 +29,15 @@ final class ClientTls {
         if (!options.isTlsEnabled()) {
             return;
         }
-        if (options.get(SecurityOptions.KEY_STORE).isEmpty()) {
+        if (!SecurityOptions.TLS.keyStore.isSet(options)) {
             throw new InvalidOptionException("Option ssl.keyStore.location: it is empty, but secureClientPort,"
                     + " client.portUnification or a TLS port in this member's entry needs it. Expected a file with the"
                     + " server's key and certificates.");
         }
-        if (GROUP.clientAuth(options) == ClientAuth.NEED && GROUP.acceptingTrust(options) == null) {
+        if (TlsMapper.CLIENTS.clientAuth(options) == ClientAuth.NEED
+                && TlsMapper.CLIENTS.acceptingTrust(options) == null) {
             throw new InvalidOptionException("Option ssl.trustStore.location: it is empty, but ssl.clientAuth is '"
-                    + options.get(SecurityOptions.CLIENT_AUTH)
+                    + options.get(SecurityOptions.TLS.clientAuth)
                     + "'. Expected a file with the certificates to trust, or ssl.clientAuth=none.");
         }
         int group = options.get(SecurityOptions.IDENTITY_GROUP);
@@ -69,7 +46,7 @@ final class ClientTls {
             throw new InvalidOptionException("Options " + SecurityOptions.IDENTITY_GROUP + " and "
                     + SecurityOptions.IDENTITY_PART + ": the expression has no group " + group + ".");
         }
-        GROUP.key().file(options);
+        TlsMapper.file(options, SecurityOptions.TLS.keyStore);
     }
 
     /**
@@ -83,12 +60,13 @@ final class ClientTls {
             return null;
         }
         check(options); // The TLS port may come from a stored entry, which the first check did not see.
-        ClientAuth auth = GROUP.clientAuth(options);
-        if (auth == ClientAuth.WANT && GROUP.acceptingTrust(options) == null) {
-            warnings.accept("Option " + SecurityOptions.CLIENT_AUTH + ": without " + SecurityOptions.TRUST_STORE
+        ClientAuth auth = TlsMapper.CLIENTS.clientAuth(options);
+        if (auth == ClientAuth.WANT && TlsMapper.CLIENTS.acceptingTrust(options) == null) {
+            warnings.accept("Option " + SecurityOptions.TLS.clientAuth + ": without "
+                    + SecurityOptions.TLS.trustStore.location()
                     + ", the server does not ask clients for certificates.");
         }
-        return GROUP.accepting(options, auth);
+        return TlsMapper.CLIENTS.accepting(options, auth);
     }
 
     /** Returns whether a client on another machine can connect only with a trusted certificate. */
@@ -96,7 +74,7 @@ final class ClientTls {
         // A plaintext port on one address, usually the loopback, may be out of reach for callers of the admin port.
         boolean plainForAll =
                 plainPortOpen && OptionMapper.clientEndpoint(options).isEverywhere();
-        return options.isTlsEnabled() && GROUP.clientAuth(options) == ClientAuth.NEED && !plainForAll;
+        return options.isTlsEnabled() && TlsMapper.CLIENTS.clientAuth(options) == ClientAuth.NEED && !plainForAll;
     }
 
     /** Returns the rule that derives a client's identity from its certificate, or null to use the subject. */

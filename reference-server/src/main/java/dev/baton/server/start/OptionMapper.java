@@ -106,14 +106,23 @@ public final class OptionMapper {
                 .anyMatch(voter -> voter != options.serverId());
     }
 
-    public static ServerConfig node(ServerOptions options, SessionPasswords passwords, AuthPolicy auth)
-            throws IOException {
+    /**
+     * Returns the configuration of the state machine.
+     *
+     * @param awaitsData whether this member must get its data from the others. It then never starts an empty ensemble,
+     *     even if no other member has data
+     */
+    public static ServerConfig node(
+            ServerOptions options, SessionPasswords passwords, AuthPolicy auth, boolean awaitsData) {
         ServerConfig alone = alone(options, passwords, auth);
         EnsembleConfig ensemble = options.ensembleConfig().orElse(null);
         if (ensemble == null) {
             return alone;
         }
         ZabConfig member = member(options, ensemble);
+        if (awaitsData) {
+            member = member.withElection(member.election().withEmptyStart(ElectionSettings.EmptyStart.NEVER));
+        }
         if (options.get(OptionTable.FORCE_MEMBERS)) {
             return alone.withEnsemble(member.withReconfiguration(
                     new ZabConfig.Reconfiguration(null, ZabConfig.Reconfiguration.Source.FILES_FORCED)));
@@ -244,19 +253,6 @@ public final class OptionMapper {
         return new ConfigFiles(options.configFile().orElse(null), options.dataDir());
     }
 
-    /** Returns the options with the latest stored configuration, if it is later than the configured one. */
-    static ServerOptions withKeptMembers(ServerOptions options) throws IOException {
-        EnsembleConfig told = options.ensembleConfig().orElse(null);
-        if (told == null || !options.get(OptionTable.RECONFIG_ENABLED)) {
-            return options;
-        }
-        EnsembleConfig kept = configFiles(options).newest();
-        if (kept == null || kept.version() <= told.version() || !kept.members().containsKey(options.serverId())) {
-            return options;
-        }
-        return options.withEnsembleConfig(kept, options.serverId());
-    }
-
     /** Returns the endpoints on which this server accepts election connections. */
     public static List<Endpoint> electionEndpoints(ServerOptions options, EnsembleMember self) {
         return peerEndpoints(options, self, Address::electionPort);
@@ -320,7 +316,7 @@ public final class OptionMapper {
                         material,
                         options.get(SecurityOptions.PORT_UNIFICATION),
                         options.get(SecurityOptions.HANDSHAKES_MAX),
-                        options.get(SecurityOptions.DETECTION_TIMEOUT),
+                        options.get(SecurityOptions.TLS.detectionTimeout),
                         ClientTls.identityRule(options));
         Map<String, CredentialCheck> providers = ClientAuth.providers(options, LOG::warn);
         ClientAuth.checkRequired(options, providers.keySet());

@@ -12,6 +12,7 @@ import dev.baton.server.options.PeerOptions;
 import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOption;
 import dev.baton.server.options.ServerOptions;
+import dev.baton.server.options.TlsOptionGroup;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -19,38 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks the options for TLS and SASL between members, and converts them into transport settings. */
 final class PeerSecurityMapper {
-    static final TlsOptionGroup TLS = new TlsOptionGroup(
-            new TlsOptionGroup.Store(
-                    PeerOptions.KEY_STORE,
-                    PeerOptions.KEY_STORE_TYPE,
-                    PeerOptions.KEY_STORE_PASSWORD,
-                    PeerOptions.KEY_STORE_PASSWORD_PATH,
-                    PeerOptions.KEY_STORE_KEY_PATH),
-            new TlsOptionGroup.Store(
-                    PeerOptions.TRUST_STORE,
-                    PeerOptions.TRUST_STORE_TYPE,
-                    PeerOptions.TRUST_STORE_PASSWORD,
-                    PeerOptions.TRUST_STORE_PASSWORD_PATH),
-            new TlsOptionGroup.Store(
-                    PeerOptions.SERVER_TRUST_STORE,
-                    PeerOptions.SERVER_TRUST_STORE_TYPE,
-                    PeerOptions.SERVER_TRUST_STORE_PASSWORD,
-                    PeerOptions.SERVER_TRUST_STORE_PASSWORD_PATH),
-            PeerOptions.CLIENT_AUTH,
-            PeerOptions.PROTOCOL,
-            PeerOptions.ENABLED_PROTOCOLS,
-            PeerOptions.CIPHER_SUITES,
-            PeerOptions.CRL,
-            PeerOptions.OCSP);
-
-    /** Replaces the key store for the connections that a member opens, if it is set. */
-    static final TlsOptionGroup.Store CLIENT_KEY = new TlsOptionGroup.Store(
-            PeerOptions.CLIENT_KEY_STORE,
-            PeerOptions.CLIENT_KEY_STORE_TYPE,
-            PeerOptions.CLIENT_KEY_STORE_PASSWORD,
-            PeerOptions.CLIENT_KEY_STORE_PASSWORD_PATH,
-            PeerOptions.CLIENT_KEY_STORE_KEY_PATH);
-
     private PeerSecurityMapper() {}
 
     private static boolean usesTls(ServerOptions options) {
@@ -67,10 +36,13 @@ final class PeerSecurityMapper {
             return;
         }
         if (usesTls(options)) {
-            require(options, PeerOptions.KEY_STORE, "a file with the key and the certificates of this member");
-            require(options, PeerOptions.TRUST_STORE, "a file with the certificates to trust");
-            TLS.key().file(options);
-            TLS.trust().file(options);
+            require(
+                    options,
+                    PeerOptions.TLS.keyStore.location(),
+                    "a file with the key and the certificates of this member");
+            require(options, PeerOptions.TLS.trustStore.location(), "a file with the certificates to trust");
+            TlsMapper.file(options, PeerOptions.TLS.keyStore);
+            TlsMapper.file(options, PeerOptions.TLS.trustStore);
         }
         if (!options.get(PeerOptions.SASL)) {
             refuse(options, PeerOptions.LEARNER_REQUIRES_SASL, PeerOptions.SASL);
@@ -113,9 +85,10 @@ final class PeerSecurityMapper {
     }
 
     private static PeerSecurity.Tls tls(ServerOptions options, Consumer<String> warnings) {
-        ClientAuth auth = TLS.clientAuth(options);
-        TlsMaterial accepting = TLS.accepting(options, auth);
-        TlsMaterial connecting = TLS.material(options, clientKey(options), TLS.trust(), auth);
+        ClientAuth auth = TlsMapper.MEMBERS.clientAuth(options);
+        TlsMaterial accepting = TlsMapper.MEMBERS.accepting(options, auth);
+        TlsMaterial connecting =
+                TlsMapper.MEMBERS.material(options, clientKey(options), PeerOptions.TLS.trustStore, auth);
         TlsStores.refusedByMembers(options)
                 .forEach((option, problem) -> warnings.accept("Option " + option + ": " + problem));
         boolean checksHosts = options.get(PeerOptions.HOSTNAME_VERIFICATION);
@@ -130,11 +103,11 @@ final class PeerSecurityMapper {
                 // members' shared certificate. Otherwise a client could connect as an observer with its own
                 // certificate, and receive all data regardless of the ACLs.
                 ChartMembership.applies(options),
-                options.get(PeerOptions.DETECTION_TIMEOUT));
+                options.get(PeerOptions.TLS.detectionTimeout));
     }
 
     private static TlsOptionGroup.Store clientKey(ServerOptions options) {
-        return CLIENT_KEY.isSet(options) ? CLIENT_KEY : TLS.key();
+        return PeerOptions.CLIENT_KEY_STORE.isSet(options) ? PeerOptions.CLIENT_KEY_STORE : PeerOptions.TLS.keyStore;
     }
 
     /** Returns the check of this member's certificates, or null if it does not use TLS with other members. */
@@ -146,10 +119,11 @@ final class PeerSecurityMapper {
         // An entry with the wildcard address does not say under which name the others know this member.
         boolean named = self.addresses().stream().noneMatch(EnsembleMember.Address::isWildcard);
         List<String> hosts = named && options.get(PeerOptions.HOSTNAME_VERIFICATION) ? self.hosts() : List.of();
-        ClientAuth auth = TLS.clientAuth(options);
+        ClientAuth auth = TlsMapper.MEMBERS.clientAuth(options);
         return new MemberCertificateCheck(
-                TLS.settings(options, TLS.key(), TLS.acceptingTrust(options), auth),
-                TLS.settings(options, clientKey(options), TLS.trust(), auth),
+                TlsMapper.MEMBERS.settings(
+                        options, PeerOptions.TLS.keyStore, TlsMapper.MEMBERS.acceptingTrust(options), auth),
+                TlsMapper.MEMBERS.settings(options, clientKey(options), PeerOptions.TLS.trustStore, auth),
                 hosts,
                 options.get(PeerOptions.CLIENT_HOSTNAME_VERIFICATION) ? hosts : List.of());
     }

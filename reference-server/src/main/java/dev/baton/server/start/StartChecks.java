@@ -5,7 +5,6 @@ import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.PeerOptions;
 import dev.baton.server.options.ServerOptions;
-import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -81,10 +80,7 @@ public final class StartChecks {
      * @throws StorageException if the server would refuse to start
      */
     public static void checkData(ServerOptions options, RecoveryCheck recovery) throws IOException {
-        ServerOptions effective = DirectoryOwner.withForcedMembers(options);
-        DirectoryOwner.requireDirectories(effective);
-        RecoveredState state =
-                recovery.awaitsData() ? DirectoryOwner.awaitData(effective, recovery.state()) : recovery.state();
-        ChartMembership.checkStored(effective, DirectoryOwner.check(effective, state));
+        DataChecks.requireDirectories(options);
+        DataChecks.check(ActiveMembers.withForcedMembers(options), recovery.state(), recovery.awaitsData());
     }
 }

@@ -2,7 +2,10 @@ package dev.baton.server.start;
 
 import dev.baton.server.net.tls.MemberCertificateCheck;
 import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.PeerOptions;
+import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
+import dev.baton.server.options.TlsOptionGroup;
 import dev.baton.wire.certificate.KeyFiles;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +23,7 @@ public final class TlsStores {
      */
     public static SortedMap<String, KeyFiles> keyStores(ServerOptions options) {
         return configured(
-                options, List.of(ClientTls.GROUP.key(), PeerSecurityMapper.TLS.key(), PeerSecurityMapper.CLIENT_KEY));
+                options, List.of(SecurityOptions.TLS.keyStore, PeerOptions.TLS.keyStore, PeerOptions.CLIENT_KEY_STORE));
     }
 
     /**
@@ -32,10 +35,10 @@ public final class TlsStores {
         return configured(
                 options,
                 List.of(
-                        ClientTls.GROUP.trust(),
-                        ClientTls.GROUP.serverTrust(),
-                        PeerSecurityMapper.TLS.trust(),
-                        PeerSecurityMapper.TLS.serverTrust()));
+                        SecurityOptions.TLS.trustStore,
+                        SecurityOptions.TLS.serverTrustStore,
+                        PeerOptions.TLS.trustStore,
+                        PeerOptions.TLS.serverTrustStore));
     }
 
     /**
@@ -50,9 +53,8 @@ public final class TlsStores {
         if (check == null || problem == null) {
             return Map.of();
         }
-        TlsOptionGroup.Store store = problem.key().equals(check.accepting().key())
-                ? PeerSecurityMapper.TLS.key()
-                : PeerSecurityMapper.CLIENT_KEY;
+        TlsOptionGroup.Store store =
+                problem.key().equals(check.accepting().key()) ? PeerOptions.TLS.keyStore : PeerOptions.CLIENT_KEY_STORE;
         return Map.of(store.location().key(), problem + ". See 'Certificates' in the runbook.");
     }
 
@@ -60,7 +62,7 @@ public final class TlsStores {
         SortedMap<String, KeyFiles> found = new TreeMap<>();
         for (TlsOptionGroup.Store store : stores) {
             if (store.isSet(options)) {
-                found.put(store.location().key(), store.file(options).files());
+                found.put(store.location().key(), TlsMapper.file(options, store).files());
             }
         }
         return found;

@@ -66,8 +66,8 @@ class SecurityConfigTest {
                 "java.security.auth.login.config=/conf/jaas.conf");
         ServerOptions options = loaded.options();
         assertThat(options.get(SecurityOptions.SECURE_CLIENT_PORT)).isEqualTo(2281);
-        assertThat(options.get(SecurityOptions.CLIENT_AUTH)).isEqualTo("want");
-        assertThat(options.get(SecurityOptions.ENABLED_PROTOCOLS)).containsExactly("TLSv1.3", "TLSv1.2");
+        assertThat(options.get(SecurityOptions.TLS.clientAuth)).isEqualTo("want");
+        assertThat(options.get(SecurityOptions.TLS.enabledProtocols)).containsExactly("TLSv1.3", "TLSv1.2");
         assertThat(options.get(SecurityOptions.AUTH_PROVIDERS)).hasSize(2).contains(SASL);
         assertThat(options.hasPlainPort()).isFalse();
         assertThat(loaded.warnings()).containsExactly("Option ssl.authProvider: has no effect on this server.");
@@ -99,14 +99,14 @@ class SecurityConfigTest {
     void aClientPrefersItsOwnKeyStore() {
         system.setProperty("zookeeper.ssl.keyStore.location", "/keys/server.p12");
         system.setProperty("zookeeper.ssl.keyStore.password", "of the server");
-        assertThat(ConfigLoader.loadForClient(system).options().get(SecurityOptions.KEY_STORE))
+        assertThat(ConfigLoader.loadForClient(system).options().get(SecurityOptions.TLS.keyStore.location()))
                 .isEqualTo("/keys/server.p12");
 
         system.setProperty("zookeeper.ssl.client.keyStore.location", "/keys/client.pem");
         ServerOptions client = ConfigLoader.loadForClient(system).options();
 
-        assertThat(client.get(SecurityOptions.KEY_STORE)).isEqualTo("/keys/client.pem");
-        assertThat(client.get(SecurityOptions.KEY_STORE_PASSWORD)).isEmpty();
+        assertThat(client.get(SecurityOptions.TLS.keyStore.location())).isEqualTo("/keys/client.pem");
+        assertThat(client.get(SecurityOptions.TLS.keyStore.password())).isEmpty();
     }
 
     @Test

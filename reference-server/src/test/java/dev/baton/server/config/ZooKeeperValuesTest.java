@@ -287,7 +287,7 @@ class ZooKeeperValuesTest {
 
     @Test
     void tlsVersionsThatAreTooOldAreLeftOut() throws IOException {
-        assertThat(load("ssl.enabledProtocols=TLSv1.1,TLSv1").options().get(SecurityOptions.ENABLED_PROTOCOLS))
+        assertThat(load("ssl.enabledProtocols=TLSv1.1,TLSv1").options().get(SecurityOptions.TLS.enabledProtocols))
                 .containsExactly("TLSv1.2");
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
-import dev.baton.server.start.DirectoryOwner;
+import dev.baton.server.start.DataChecks;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.identity.EnsembleId;
 import java.io.IOException;
@@ -25,7 +25,9 @@ class RestoredIdentityTest {
         Path dataDir = Files.createTempDirectory(dir, "member");
         StoredHistory.create(dataDir, new DataTree(), restore, FileOpener.REAL);
         ServerOptions options = ServerOptions.DEFAULT.with(OptionTable.ENSEMBLE_NAME, name);
-        return DirectoryOwner.check(options, Disks.recover(dataDir)).ensemble().id();
+        return DataChecks.check(options, Disks.recover(dataDir), /* awaitsData= */ false)
+                .ensemble()
+                .id();
     }
 
     /**

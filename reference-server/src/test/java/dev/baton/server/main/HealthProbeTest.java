@@ -8,7 +8,6 @@ import dev.baton.server.PortReservation;
 import dev.baton.server.TestServers;
 import dev.baton.server.config.ConfigLoader;
 import dev.baton.server.options.OptionTable;
-import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -105,7 +104,7 @@ class HealthProbeTest {
     void withAClientCertificateAServerWithOnlyATlsPortTellsItsMode() throws IOException {
         String pem = "src/test/resources/tls/member.pem";
         ServerOptions stores =
-                ServerOptions.DEFAULT.with(SecurityOptions.KEY_STORE, pem).with(SecurityOptions.TRUST_STORE, pem);
+                ServerOptions.DEFAULT.with("ssl.keyStore.location", pem).with("ssl.trustStore.location", pem);
         try (PortReservation port = PortReservation.open()) {
             Path config = Files.write(
                     dir.resolve("zoo.cfg"),

@@ -49,7 +49,7 @@ class FourLetterWordsTest {
     @Test
     void aListAllowsWhatItNames() throws IOException {
         try (BatonServer server =
-                BatonServer.start(TestServers.options(dir).withText(OptionTable.FOUR_LETTER_WORDS, "ruok, isro"))) {
+                BatonServer.start(TestServers.options(dir).with("4lw.commands.whitelist", "ruok, isro"))) {
             assertThat(ask(server, "ruok")).isEqualTo("imok");
             assertThat(ask(server, "isro")).isEqualTo("rw");
             assertThat(ask(server, "stat")).contains("not in the whitelist");
@@ -68,8 +68,7 @@ class FourLetterWordsTest {
 
     @Test
     void allWordsHaveTheTextsOfApacheZooKeeper() throws IOException {
-        try (BatonServer server =
-                        BatonServer.start(TestServers.options(dir).withText(OptionTable.FOUR_LETTER_WORDS, "*"));
+        try (BatonServer server = BatonServer.start(TestServers.options(dir).with("4lw.commands.whitelist", "*"));
                 RawClient client = new RawClient(server.clientPort())) {
             ConnectResponse session = client.handshake(0, new byte[16], 60_000);
             String id = "0x" + Long.toHexString(session.sessionId());

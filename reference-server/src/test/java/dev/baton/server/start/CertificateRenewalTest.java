@@ -47,12 +47,12 @@ class CertificateRenewalTest {
                                 List.of(EnsembleMember.of(1, ownHost, 1, 2), EnsembleMember.of(2, "b", 1, 2))),
                         1)
                 .with(PeerOptions.SSL_QUORUM, true)
-                .with(PeerOptions.KEY_STORE, dir.resolve("key.pem").toString())
-                .with(PeerOptions.TRUST_STORE, dir.resolve("trust.pem").toString())
+                .with("ssl.quorum.keyStore.location", dir.resolve("key.pem").toString())
+                .with("ssl.quorum.trustStore.location", dir.resolve("trust.pem").toString())
                 .with(AdminOptions.FORCE_HTTPS, true)
                 .with(SecurityOptions.SECURE_CLIENT_PORT, 0)
-                .with(SecurityOptions.KEY_STORE, dir.resolve("key.pem").toString())
-                .with(SecurityOptions.TRUST_STORE, dir.resolve("trust.pem").toString());
+                .with("ssl.keyStore.location", dir.resolve("key.pem").toString())
+                .with("ssl.trustStore.location", dir.resolve("trust.pem").toString());
     }
 
     private static List<TlsMaterial> ports(ServerOptions options) {

@@ -38,7 +38,7 @@ class OptionMapperTest {
     }
 
     private Endpoint servedAfterAStart(ServerOptions told) throws IOException {
-        return OptionMapper.clientEndpoint(OptionMapper.withKeptMembers(told));
+        return OptionMapper.clientEndpoint(ActiveMembers.withKeptMembers(told));
     }
 
     /** The storage refuses to start without its newest log unless another voter can supply the transactions. */

@@ -1,5 +1,6 @@
 package dev.baton.server.ensemble;
 
+import dev.baton.data.InternalApi;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -21,6 +22,7 @@ import java.util.TreeSet;
  * @param version the zxid of the change that introduced this configuration, or 0 if it came from a file
  * @protocol quorum-wire.md#9-config-text
  */
+@InternalApi
 public record EnsembleConfig(
         SortedMap<Long, EnsembleMember> members,
         SortedMap<Long, SortedSet<Long>> groups,

@@ -1,5 +1,6 @@
 package dev.baton.server.ensemble;
 
+import dev.baton.data.InternalApi;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
  *     the line since 3.10
  * @protocol quorum-wire.md#9-config-text
  */
+@InternalApi
 public record EnsembleMember(
         long serverId, List<Address> addresses, boolean voter, ClientAddress client, ClientAddress secureClient) {
     /** The value of {@code clientPort} if the line has no client port. */

@@ -16,6 +16,7 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.baton.data.InternalApi;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;
@@ -101,6 +102,24 @@ class StarterArchitectureTest {
                 .dependOnClassesThat(resideInAPackage("dev.baton..").and(not(resideInAnyPackage(api))))
                 .check(STARTER);
         noClasses().should().dependOnClassesThat(resideInAPackage("io.netty..")).check(STARTER);
+    }
+
+    /** The API check would not notice if a change of the internal type broke the callers of such a member. */
+    @Test
+    void onlyInternalMembersExposeInternalTypes() {
+        assertThat(STARTER.stream()
+                        .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC) && !isInternal(type))
+                        .filter(type -> !type.getPackageName().matches(".*\\.(actuator|config|intercept|jdbc|test)"))
+                        .flatMap(type -> type.getMembers().stream()))
+                .filteredOn(member -> member.getModifiers().contains(JavaModifier.PUBLIC))
+                .filteredOn(member -> member.getAllInvolvedRawTypes().stream().anyMatch(type -> isInternal(type)))
+                .isNotEmpty()
+                .allMatch(member -> member.isAnnotatedWith(InternalApi.class));
+    }
+
+    private static boolean isInternal(JavaClass type) {
+        return type.isAnnotatedWith(InternalApi.class)
+                || type.getEnclosingClass().filter(outer -> isInternal(outer)).isPresent();
     }
 
     @Test

@@ -1,11 +1,13 @@
 package dev.baton.testing.containers;
 
+import dev.baton.data.InternalApi;
 import dev.baton.testing.ContainerProvider;
 import dev.baton.testing.ServerKind;
 import dev.baton.testing.TestEnsemble;
 import java.util.Optional;
 
 /** Starts the ensembles of {@code @BatonTest(backend = CONTAINERS)}. */
+@InternalApi
 public final class TestcontainersProvider implements ContainerProvider {
     /** The system property that names the Apache ZooKeeper image. */
     static final String ZOOKEEPER_PROPERTY = "baton.test.zookeeperImage";

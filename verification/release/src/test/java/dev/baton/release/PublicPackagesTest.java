@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +30,30 @@ class PublicPackagesTest {
         assertThat(find(module + "/src/main/java/module-info.java", "exports ([\\w.]+);"))
                 .isNotEmpty()
                 .isSubsetOf(promised());
+    }
+
+    /** A user who follows a guide or copies a sample must not depend on what the next release may remove. */
+    @Test
+    void noGuideOrSampleUsesAnInternalType() throws IOException {
+        List<String> internal = new ArrayList<>();
+        for (String source : files("(?!samples/).*/src/main/java/.*\\.java")) {
+            internal.addAll(find(source, "(?m)^@InternalApi\\R(?:@.*\\R)*public (?:final )?\\w+ (\\w+)"));
+        }
+        assertThat(internal).contains("OptionTable", "BatonProperties");
+        for (String file :
+                files("README\\.md|docs/(?!design|decisions|contributing).*\\.md|samples/.*/src/main/.*\\.(java|kt)")) {
+            assertThat(find(file, "\\b(" + String.join("|", internal) + ")\\b"))
+                    .as(file)
+                    .isEmpty();
+        }
+    }
+
+    private static List<String> files(String pattern) throws IOException {
+        try (Stream<Path> all = Files.walk(ROOT)) {
+            return all.map(file -> ROOT.relativize(file).toString())
+                    .filter(file -> !file.contains("target/") && file.matches(pattern))
+                    .toList();
+        }
     }
 
     /** Returns the packages that the versioning policy declares public. */

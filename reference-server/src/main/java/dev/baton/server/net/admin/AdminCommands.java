@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the commands of {@link CommandTable} for four-letter words and for HTTP. */
-public final class AdminCommands {
+public final class AdminCommands implements FourLetterWords {
     /** The content type of {@link #metrics}. */
     public static final String METRICS_TYPE = PrometheusText.CONTENT_TYPE;
 
@@ -41,18 +41,12 @@ public final class AdminCommands {
         this.info = info;
     }
 
-    /** Returns the memory budget shared by all responses that are being sent. */
+    @Override
     public AnswerMemory answerMemory() {
         return answerMemory;
     }
 
-    /**
-     * Answers a four-letter word. Must be called on the event loop.
-     *
-     * @param firstBytes the first four bytes of a connection
-     * @return a future for the response, which is completed on the event loop, or null if the bytes are not a
-     *     four-letter word
-     */
+    @Override
     public @Nullable CompletableFuture<String> answer(int firstBytes) {
         if (firstBytes >>> FIRST_BYTE_SHIFT < FIRST_LETTER) {
             return null; // Fast path: most connections begin with a frame length, whose first byte is not a letter.

@@ -13,8 +13,8 @@ import dev.baton.server.net.LocalConnections;
 import dev.baton.server.net.NameLookup;
 import dev.baton.server.net.ProofWorkers;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.net.admin.AdminCommands;
 import dev.baton.server.net.admin.ConnectionTotals;
+import dev.baton.server.net.admin.FourLetterWords;
 import dev.baton.server.net.sasl.SaslExchange;
 import dev.baton.server.net.tls.TlsDetector;
 import dev.baton.server.net.tls.TlsHandshakeLimiter;
@@ -64,7 +64,7 @@ public final class ClientAcceptor {
 
     private final ServerDriver driver;
     private final ClientLimits limits;
-    private final AdminCommands commands;
+    private final FourLetterWords words;
     private final RefusalCounter refusals;
     private final DescriptorBudget descriptors = new DescriptorBudget(DescriptorBudget.RESERVED_FROM_CLIENTS);
     private final SharedArray sharedArray = new SharedArray();
@@ -86,12 +86,12 @@ public final class ClientAcceptor {
             ServerEventLoop eventLoop,
             ServerDriver driver,
             ClientLimits limits,
-            AdminCommands commands,
+            FourLetterWords words,
             ClientSecurity security) {
         this.driver = driver;
         this.refusals = new RefusalCounter(limit -> driver.input(server -> server.limitRefused(limit)));
         this.limits = limits;
-        this.commands = commands;
+        this.words = words;
         ClientSecurity.Tls spoken = security.tls();
         this.handshakes = spoken == null
                 ? null
@@ -279,8 +279,8 @@ public final class ClientAcceptor {
         return limits;
     }
 
-    AdminCommands commands() {
-        return commands;
+    FourLetterWords words() {
+        return words;
     }
 
     /** Returns a new SASL exchange, or null if SASL is disabled. */

@@ -397,7 +397,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
 
     private boolean fourLetterWord(int firstBytes) {
         state = State.HANDSHAKE;
-        CompletableFuture<String> answer = acceptor.commands().answer(firstBytes);
+        CompletableFuture<String> answer = acceptor.words().answer(firstBytes);
         if (answer == null) {
             return false;
         }
@@ -417,7 +417,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
     }
 
     private void sendAnswer(byte[] answer) {
-        AnswerMemory memory = acceptor.commands().answerMemory();
+        AnswerMemory memory = acceptor.words().answerMemory();
         int length = answer.length;
         if (memory.reserve(length)) {
             channel.channel().closeFuture().addListener(closed -> memory.release(length));

@@ -182,8 +182,8 @@ class AdminSecurityTest {
     private static ServerOptions withMutualTls(ServerOptions options) {
         return options.with(SecurityOptions.SECURE_CLIENT_PORT, 0)
                 .with(SecurityOptions.SECURE_CLIENT_PORT_ADDRESS, "127.0.0.1")
-                .with(SecurityOptions.KEY_STORE, "src/test/resources/tls/member.pem")
-                .with(SecurityOptions.TRUST_STORE, "src/test/resources/tls/trusted.pem");
+                .with("ssl.keyStore.location", "src/test/resources/tls/member.pem")
+                .with("ssl.trustStore.location", "src/test/resources/tls/trusted.pem");
     }
 
     @ParameterizedTest

@@ -49,8 +49,8 @@ class AdminTlsTest {
         return TestServers.options(dir)
                 .with(AdminOptions.ENABLED, true)
                 .with(AdminOptions.PORT, 0)
-                .with(PeerOptions.KEY_STORE, file(KEY).toString())
-                .with(PeerOptions.TRUST_STORE, file("trusted.pem").toString());
+                .with("ssl.quorum.keyStore.location", file(KEY).toString())
+                .with("ssl.quorum.trustStore.location", file("trusted.pem").toString());
     }
 
     /**
@@ -93,8 +93,8 @@ class AdminTlsTest {
                 .with(AdminOptions.FORCE_HTTPS, true)
                 .with(SecurityOptions.SECURE_CLIENT_PORT, 0)
                 .with(SecurityOptions.SECURE_CLIENT_PORT_ADDRESS, "127.0.0.1")
-                .with(SecurityOptions.KEY_STORE, file(KEY).toString())
-                .with(SecurityOptions.TRUST_STORE, file("trusted.pem").toString());
+                .with("ssl.keyStore.location", file(KEY).toString())
+                .with("ssl.trustStore.location", file("trusted.pem").toString());
         try (BatonServer server = BatonServer.start(mutual)) {
             assertThat(status(server, "GET /commands/znode?path=/", KEY, "Via: proxy\r\n"))
                     .isEqualTo(200);
@@ -107,8 +107,8 @@ class AdminTlsTest {
     void theLogNamesARefusedCertificate() {
         ServerOptions revoking = options()
                 .with(AdminOptions.FORCE_HTTPS, true)
-                .with(PeerOptions.TRUST_STORE, file("authority.pem").toString())
-                .with(PeerOptions.CRL, true);
+                .with("ssl.quorum.trustStore.location", file("authority.pem").toString())
+                .with(PeerOptions.TLS.crl, true);
         try (CapturedLog log = CapturedLog.of(AdminTlsPort.class);
                 BatonServer server = BatonServer.start(revoking)) {
             assertThatThrownBy(() -> status(server, "GET /metrics", "revoked.pem"))
@@ -131,7 +131,7 @@ class AdminTlsTest {
         ServerOptions separate = options()
                 .with(AdminOptions.FORCE_HTTPS, true)
                 .with(AdminOptions.NEED_CLIENT_AUTH, true)
-                .with(PeerOptions.SERVER_TRUST_STORE, "src/test/resources/tls/client-authority.pem");
+                .with("ssl.quorum.server.trustStore.location", "src/test/resources/tls/client-authority.pem");
         try (BatonServer server = BatonServer.start(separate)) {
             assertThat(status(server, "GET /metrics", "client-only.pem")).isEqualTo(200);
             assertThatThrownBy(() -> status(server, "GET /metrics", KEY)).isInstanceOf(IOException.class);
@@ -183,7 +183,7 @@ class AdminTlsTest {
     @Test
     void missingOptionsStopTheStart() {
         ServerOptions forced = options().with(AdminOptions.FORCE_HTTPS, true);
-        assertThatThrownBy(() -> BatonServer.start(forced.with(PeerOptions.KEY_STORE, "")))
+        assertThatThrownBy(() -> BatonServer.start(forced.with("ssl.quorum.keyStore.location", "")))
                 .isInstanceOf(InvalidOptionException.class)
                 .hasMessageContaining("ssl.quorum.keyStore.location");
     }

@@ -1,6 +1,7 @@
 package dev.baton.spring.autoconfigure;
 
 import dev.baton.client.OverloadPolicy;
+import dev.baton.data.InternalApi;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +38,7 @@ import org.springframework.util.unit.DataSize;
  *     default is spring.application.name. Locks are not scoped.
  */
 @ConfigurationProperties("baton")
+@InternalApi
 public record BatonProperties(
         @DefaultValue("localhost:2181") String connectString,
         @DefaultValue("20s") Duration sessionTimeout,

@@ -1,6 +1,7 @@
 package dev.baton.spring.autoconfigure;
 
 import dev.baton.client.BatonClient;
+import dev.baton.data.InternalApi;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +16,7 @@ import org.springframework.boot.context.properties.bind.BoundPropertiesTrackingB
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 
 /** Creates a client from the properties alone, before any beans exist. */
+@InternalApi
 public final class StartupClient {
     private final BatonProperties properties;
     private final BatonConnectionDetails details;

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown when the starter does not support the Spring Boot version. The message says which artifact to use. */
-public final class UnsupportedSpringBootException extends RuntimeException {
+final class UnsupportedSpringBootException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;
 

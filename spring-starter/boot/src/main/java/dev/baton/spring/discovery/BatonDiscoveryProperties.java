@@ -1,5 +1,6 @@
 package dev.baton.spring.discovery;
 
+import dev.baton.data.InternalApi;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -34,6 +35,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     starts while no server is available.
  */
 @ConfigurationProperties("baton.discovery")
+@InternalApi
 public record BatonDiscoveryProperties(
         @DefaultValue("/services") String root,
         @DefaultValue("true") boolean register,

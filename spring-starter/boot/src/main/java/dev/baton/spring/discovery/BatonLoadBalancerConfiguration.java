@@ -1,5 +1,6 @@
 package dev.baton.spring.discovery;
 
+import dev.baton.data.InternalApi;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -25,6 +26,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  * {@code spring.cloud.loadbalancer.configurations} is set, one of Spring Cloud's own suppliers queries all discovery
  * clients instead. The class is public for the code that Spring AOT generates.
  */
+@InternalApi
 public final class BatonLoadBalancerConfiguration {
     BatonLoadBalancerConfiguration() {}
 

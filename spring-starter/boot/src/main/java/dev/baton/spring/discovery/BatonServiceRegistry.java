@@ -1,5 +1,6 @@
 package dev.baton.spring.discovery;
 
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.discovery.InstanceState;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceRegistration;
@@ -104,6 +105,7 @@ public final class BatonServiceRegistry implements ServiceRegistry<BatonRegistra
                 .orElse("UNKNOWN");
     }
 
+    @InternalApi
     @Override
     public Stream<?> recipes() {
         return active.values().stream();

@@ -1,5 +1,6 @@
 package dev.baton.spring.embedded;
 
+import dev.baton.data.InternalApi;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -15,6 +16,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     when it stops.
  */
 @ConfigurationProperties("baton.embedded")
+@InternalApi
 public record BatonEmbeddedProperties(
         @DefaultValue("false") boolean enabled,
         @DefaultValue("0") int port,

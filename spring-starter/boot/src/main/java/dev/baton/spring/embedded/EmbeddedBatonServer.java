@@ -3,7 +3,6 @@ package dev.baton.spring.embedded;
 import dev.baton.server.BatonServer;
 import dev.baton.server.DataDirectories;
 import dev.baton.server.options.InvalidOptionException;
-import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import java.io.IOException;
@@ -36,7 +35,7 @@ public final class EmbeddedBatonServer implements AutoCloseable {
         try {
             ServerOptions options = ServerOptions.DEFAULT
                     .withDataDir(dir)
-                    .with(OptionTable.CLIENT_PORT_ADDRESS, "127.0.0.1")
+                    .with("clientPortAddress", "127.0.0.1")
                     .withClientPort(properties.port());
             if (ownDir || Files.notExists(dir)) {
                 // The developer's database outlives this directory and still holds the fencing tokens of the previous

@@ -1,5 +1,6 @@
 package dev.baton.spring.fence;
 
+import dev.baton.data.InternalApi;
 import dev.baton.spring.autoconfigure.SchemaInitialization;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param transactionManagers Bean names of the transaction managers to fence. By default, all of them.
  */
 @ConfigurationProperties("baton.fence")
+@InternalApi
 public record BatonFenceProperties(
         @DefaultValue("false") boolean enabled,
         @DefaultValue("embedded") SchemaInitialization initializeSchema,

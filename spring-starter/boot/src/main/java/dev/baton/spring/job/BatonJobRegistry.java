@@ -1,5 +1,6 @@
 package dev.baton.spring.job;
 
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.scheduler.JobControl;
 import dev.baton.spring.recipes.RecipeLifecycle;
 import dev.baton.spring.recipes.RecipeSource;
@@ -22,6 +23,7 @@ public final class BatonJobRegistry {
     private final ObjectProvider<RecipeSource> sources;
 
     /** Creates a registry. The starter provides one as a bean. */
+    @InternalApi
     public BatonJobRegistry(ObjectProvider<RecipeSource> sources) {
         this.sources = sources;
     }

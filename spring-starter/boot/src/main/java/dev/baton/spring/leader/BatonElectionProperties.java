@@ -1,5 +1,6 @@
 package dev.baton.spring.leader;
 
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.leader.LeaderOptions;
 import dev.baton.spring.annotation.LeaderOnly;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param firstResultTimeout Maximum time that calls to LeaderOnly methods wait for the first result of their election.
  */
 @ConfigurationProperties("baton.election")
+@InternalApi
 public record BatonElectionProperties(
         @Nullable String root,
         @DefaultValue("latch") LeaderOptions.Layout layout,

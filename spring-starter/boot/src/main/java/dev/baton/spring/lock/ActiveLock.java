@@ -1,5 +1,6 @@
 package dev.baton.spring.lock;
 
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.lock.LockHandle;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -13,5 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param since when the thread acquired the lock or started waiting for it
  * @param handle the handle, or null while the thread waits
  */
+@InternalApi
 public record ActiveLock(
         String path, String thread, Instant since, @Nullable LockHandle handle) {}

@@ -1,5 +1,6 @@
 package dev.baton.spring.lock;
 
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.lock.LockOptions;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -15,6 +16,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param layout Znode layout of the locks, for sharing them with Curator or kazoo clients.
  */
 @ConfigurationProperties("baton.lock")
+@InternalApi
 public record BatonLockProperties(
         @DefaultValue("false") boolean registryEnabled,
         @DefaultValue("/locks") String root,

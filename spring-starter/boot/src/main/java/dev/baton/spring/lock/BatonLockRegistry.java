@@ -2,6 +2,7 @@ package dev.baton.spring.lock;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.recipes.RecipeSource;
@@ -133,6 +134,7 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
     }
 
     /** Returns the locks that threads hold or wait for, which the actuator endpoint shows if this registry is a bean. */
+    @InternalApi
     @Override
     public Stream<ActiveLock> recipes() {
         return active.all();

@@ -1,5 +1,6 @@
 package dev.baton.spring.queue;
 
+import dev.baton.data.InternalApi;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -10,4 +11,5 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     way.
  */
 @ConfigurationProperties("baton.listeners")
+@InternalApi
 public record BatonListenerProperties(@DefaultValue("true") boolean enabled) {}

@@ -1,5 +1,6 @@
 package dev.baton.spring.queue;
 
+import dev.baton.data.InternalApi;
 import dev.baton.spring.autoconfigure.SchemaInitialization;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     primary one.
  */
 @ConfigurationProperties("baton.outbox")
+@InternalApi
 public record BatonOutboxProperties(
         @DefaultValue("false") boolean enabled,
         @DefaultValue("embedded") SchemaInitialization initializeSchema,

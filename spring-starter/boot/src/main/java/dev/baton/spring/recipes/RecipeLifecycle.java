@@ -1,5 +1,6 @@
 package dev.baton.spring.recipes;
 
+import dev.baton.data.InternalApi;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -124,6 +125,7 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
     }
 
     /** Returns the recipe and any recipes that it contains. Empty while it is not started. */
+    @InternalApi
     @Override
     public Stream<?> recipes() {
         return recipe().stream()

@@ -1,5 +1,6 @@
 package dev.baton.spring.testcontainers;
 
+import dev.baton.data.InternalApi;
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
 import dev.baton.spring.internal.ServiceConnectionDetails;
 import dev.baton.testing.containers.BatonContainer;
@@ -20,6 +21,7 @@ import org.testcontainers.utility.DockerImageName;
  * Finds the server in a static {@code @ServiceConnection} field, for {@code spring.config.import}. Spring Boot turns
  * these fields into connection details only after the import. Applications do not use this class.
  */
+@InternalApi
 public final class ServiceConnectionField {
     private static final boolean HAS_TEST_KIT = ClassUtils.isPresent(
             "dev.baton.testing.containers.BatonContainer", ServiceConnectionField.class.getClassLoader());

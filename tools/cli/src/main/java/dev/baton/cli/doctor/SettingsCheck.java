@@ -63,7 +63,7 @@ final class SettingsCheck {
         for (ServerOption<?> option : OptionTable.rows()) {
             // Only switches can be unsafe. Other values may be masked, or valid only on the member's machine.
             if (option.defaultValue() instanceof Boolean && values.containsKey(option.key())) {
-                options = options.withText(option, values.get(option.key()));
+                options = options.with(option.key(), values.get(option.key()));
             }
         }
         return StartChecks.unsafeOptions(options);

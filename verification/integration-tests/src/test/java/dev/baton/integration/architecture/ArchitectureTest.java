@@ -64,6 +64,7 @@ class ArchitectureTest {
                 rule("recipesUseTheApi", Rules::recipesUseTheApi, "RecipeThatKnowsTheServer"),
                 rule("testingUsesTheApi", Rules::testingUsesTheApi, "TestingThatKnowsTheTree"),
                 rule("apiExposesApi", Rules::apiExposesApi, "ApiThatExposes"),
+                rule("apiExposesApi", Rules::apiExposesApi, "unpromised mentions"),
                 rule("packagesFormNoCycles", Rules::packagesFormNoCycles, "fixture.client"),
                 rule("zabDoesNotKnowTheTree", Rules::zabDoesNotKnowTheTree, "ZabThatKnowsTheTree"),
                 rule("treeDoesNotKnowZab", Rules::treeDoesNotKnowZab, "TreeThatKnowsFiles"),
@@ -147,6 +148,7 @@ class ArchitectureTest {
                         "LogEntry",
                         "ConfigZnode",
                         "ReconfigParser",
+                        "ServerOptions",
                         "Restore");
     }
 

@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import dev.baton.data.InternalApi;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -19,22 +20,38 @@ import java.util.function.Consumer;
  */
 final class ExposesNone extends ArchCondition<JavaClass> {
     private final DescribedPredicate<JavaClass> hidden;
+    private final boolean exemptsInternalApi;
 
     ExposesNone(DescribedPredicate<JavaClass> hidden) {
+        this(hidden, false);
+    }
+
+    private ExposesNone(DescribedPredicate<JavaClass> hidden, boolean exemptsInternalApi) {
         super("expose none of: " + hidden.getDescription());
         this.hidden = hidden;
+        this.exemptsInternalApi = exemptsInternalApi;
+    }
+
+    /** Only an {@link InternalApi} may mention another, because the API check does not protect those. */
+    static ExposesNone ofInternalApi() {
+        return new ExposesNone(DescribedPredicate.describe("@InternalApi", ExposesNone::isInternalApi), true);
+    }
+
+    private static boolean isInternalApi(JavaClass type) {
+        return type.isAnnotatedWith(InternalApi.class)
+                || type.getEnclosingClass().filter(ExposesNone::isInternalApi).isPresent();
     }
 
     @Override
     public void check(JavaClass type, ConditionEvents events) {
-        if (!isVisible(type)) {
+        if (!isVisible(type) || exemptsInternalApi && isInternalApi(type)) {
             return;
         }
         Set<String> found = new java.util.TreeSet<>();
         type.getInterfaces().forEach(it -> collect(it, name -> found.add("extends " + name)));
         type.getSuperclass().ifPresent(it -> collect(it, name -> found.add("extends " + name)));
         for (JavaMember member : type.getMembers()) {
-            if (isExposed(member)) {
+            if (isExposed(member) && !(exemptsInternalApi && member.isAnnotatedWith(InternalApi.class))) {
                 types(member, it -> collect(it, name -> found.add(member.getName() + " mentions " + name)));
             }
         }

@@ -308,6 +308,7 @@ final class Rules {
                 .that()
                 .resideInAnyPackage(packages.api())
                 .should(new ExposesNone(inner))
+                .andShould(ExposesNone.ofInternalApi())
                 .allowEmptyShould(true);
     }
 

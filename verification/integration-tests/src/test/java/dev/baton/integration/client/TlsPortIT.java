@@ -107,11 +107,11 @@ class TlsPortIT {
     }
 
     private static ServerOptions tls(ServerOptions options) {
-        return options.with(SecurityOptions.KEY_STORE, first.toString())
-                .with(SecurityOptions.KEY_STORE_PASSWORD, KeyStores.PASSWORD)
-                .with(SecurityOptions.TRUST_STORE, trustOfServer.toString())
-                .with(SecurityOptions.TRUST_STORE_PASSWORD, KeyStores.PASSWORD)
-                .with(SecurityOptions.CLIENT_AUTH, "want");
+        return options.with("ssl.keyStore.location", first.toString())
+                .with("ssl.keyStore.password", KeyStores.PASSWORD)
+                .with("ssl.trustStore.location", trustOfServer.toString())
+                .with("ssl.trustStore.password", KeyStores.PASSWORD)
+                .with("ssl.clientAuth", "want");
     }
 
     private static ServerOptions secureOnly(Path dir) {
@@ -213,7 +213,7 @@ class TlsPortIT {
         Path service = KeyStores.selfSigned(dir.resolve("service.p12"), "any", "uri:spiffe://example.org/orders");
         Path trust = KeyStores.trusting(dir.resolve("trust.p12"), service);
         server = start(secureOnly(dir)
-                .with(SecurityOptions.TRUST_STORE, trust.toString())
+                .with("ssl.trustStore.location", trust.toString())
                 .with(SecurityOptions.IDENTITY_SOURCE, "SAN"));
         assertThat(whoIs(server.connectString(), noKey().withKeyStore(service, KeyStores.PASSWORD.toCharArray())))
                 .contains(new ClientInfo("x509", "spiffe://example.org/orders"));
@@ -228,19 +228,19 @@ class TlsPortIT {
                         + Files.readString(KeyStores.certificatePem(dir.resolve("chain.pem"), first)));
         Path trust = KeyStores.certificatePem(dir.resolve("trust.pem"), own);
         server = start(secureOnly(dir)
-                .with(SecurityOptions.KEY_STORE, pem.toString())
-                .with(SecurityOptions.KEY_STORE_PASSWORD, "")
-                .with(SecurityOptions.TRUST_STORE, trust.toString())
-                .with(SecurityOptions.CLIENT_AUTH, "need"));
+                .with("ssl.keyStore.location", pem.toString())
+                .with("ssl.keyStore.password", "")
+                .with("ssl.trustStore.location", trust.toString())
+                .with("ssl.clientAuth", "need"));
         assertThat(whoIs(server.connectString(), ownKey())).contains(CLIENT);
         server.close();
 
         Path password = Files.writeString(dir.resolve("password"), KeyStores.PASSWORD + "\n");
         Path jks = KeyStores.as("JKS", dir.resolve("server.jks"), first);
         server = start(secureOnly(dir)
-                .with(SecurityOptions.KEY_STORE, jks.toString())
-                .with(SecurityOptions.KEY_STORE_PASSWORD, "another")
-                .with(SecurityOptions.KEY_STORE_PASSWORD_PATH, password.toString()));
+                .with("ssl.keyStore.location", jks.toString())
+                .with("ssl.keyStore.password", "another")
+                .with("ssl.keyStore.passwordPath", password.toString()));
         assertThat(whoIs(server.connectString(), ownKey())).contains(CLIENT);
     }
 
@@ -262,7 +262,7 @@ class TlsPortIT {
     @Test
     void aReplacedCertificateIsShownFromTheNextConnectionOnAndABrokenOneIsNot() throws IOException {
         Path keyStore = Files.copy(first, dir.resolve("server.p12"));
-        server = start(secureOnly(dir).with(SecurityOptions.KEY_STORE, keyStore.toString()));
+        server = start(secureOnly(dir).with("ssl.keyStore.location", keyStore.toString()));
         assertThat(subjectShownBy(server)).isEqualTo("CN=server");
         try (TlsSocket before = TlsSocket.connect(server.secureClientPort())) {
             Files.copy(second, keyStore, StandardCopyOption.REPLACE_EXISTING);
@@ -280,7 +280,7 @@ class TlsPortIT {
     @Test
     void whoIsNotTrustedAnyMoreDoesNotComeBackByResumption() throws IOException {
         Path trust = Files.copy(trustOfServer, dir.resolve("trust.p12"));
-        server = start(secureOnly(dir).with(SecurityOptions.TRUST_STORE, trust.toString()));
+        server = start(secureOnly(dir).with("ssl.trustStore.location", trust.toString()));
         try (TlsSocket known = TlsSocket.showing(server.secureClientPort(), own, "TLSv1.2")) {
             assertThat(known.ask("srvr")).contains("Mode: standalone");
             try (TlsSocket back = known.again()) {
@@ -419,7 +419,7 @@ class TlsPortIT {
 
     @Test
     void onlyVersionsAreSpokenThatAreEnabled() throws IOException {
-        server = start(secureOnly(dir).withText(SecurityOptions.ENABLED_PROTOCOLS, "TLSv1.3"));
+        server = start(secureOnly(dir).with("ssl.enabledProtocols", "TLSv1.3"));
         assertThatThrownBy(() -> TlsSocket.connect(server.secureClientPort(), "TLSv1.2"))
                 .isInstanceOf(IOException.class);
         assertThat(subjectShownBy(server)).isEqualTo("CN=server");

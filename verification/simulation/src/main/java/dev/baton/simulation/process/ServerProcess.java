@@ -5,7 +5,8 @@ import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.driver.StorageCompletions;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.net.admin.AdminCommands;
+import dev.baton.server.net.admin.AnswerMemory;
+import dev.baton.server.net.admin.FourLetterWords;
 import dev.baton.server.net.client.ClientAcceptor;
 import dev.baton.server.net.client.ClientLimits;
 import dev.baton.server.net.client.ClientSecurity;
@@ -73,15 +74,19 @@ final class ServerProcess {
         LongSupplier snapshotBytes = () -> random.oneIn(SNAPSHOT_SLICE_ONE_IN) ? 0 : Long.MAX_VALUE;
         driver = new ServerDriver(loop, machine, storage, completions, snapshotBytes, server::onHalt, clock);
         clients = new ClientAcceptor(
-                eventLoop,
-                driver,
-                LIMITS,
-                new AdminCommands(List.of(), loop, machine.view(), NoServerInfo.INSTANCE),
-                new ClientSecurity(null, null, Map.of()));
+                eventLoop, driver, LIMITS, new NoWords(new AnswerMemory()), new ClientSecurity(null, null, Map.of()));
         ZabConfig ensemble = config.ensemble();
         peers = ensemble == null ? null : peers(server, eventLoop, ensemble);
         observerMasterPort = ensemble == null ? 0 : ensemble.observerMasterPort();
         driver.attach(new CheckedPeers(server, peers));
+    }
+
+    /** Simulated clients send no four-letter words. */
+    private record NoWords(AnswerMemory answerMemory) implements FourLetterWords {
+        @Override
+        public @Nullable CompletableFuture<String> answer(int firstBytes) {
+            return null;
+        }
     }
 
     private PeerNetwork peers(SimServer server, ServerEventLoop eventLoop, ZabConfig config) {
