@@ -36,7 +36,6 @@
     <module>spring-starter/starter-boot3</module>
     <module>samples/quickstart</module>
     <module>client-bindings</module>
-    <module>samples/stale-pong</module>
     <module>samples/recipes</module>
     <module>samples/testing</module>
     <module>samples/kotlin</module>
