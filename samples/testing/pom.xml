@@ -33,25 +33,11 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- In your project, use baton-testing. That is the same kit once this build has packaged it. -->
+    <!-- In your project, use baton-testing. That is the same kit once this build has packaged it. JUnit, AssertJ and
+         Awaitility come from the parent POM here. -->
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-testing-plain</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -40,7 +40,7 @@
       <artifactId>baton-benchmarks</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Starts PostgreSQL and Redis, with the help of the next two. -->
+    <!-- Starts PostgreSQL and Redis, with the help of the next two, which other modules need only in tests. -->
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-testing-plain</artifactId>
@@ -89,11 +89,6 @@
           <artifactId>checker-qual</artifactId>
         </exclusion>
       </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 
