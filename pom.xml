@@ -653,10 +653,10 @@
                 <file>${maven.multiModuleProjectDirectory}/THIRD-PARTY</file>
               </transformer>
               <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                <!-- Configures logging in the runnable jars through a server class. The library jars carry no
-                     logging configuration. -->
+                <!-- Configures logging in the runnable jars through a server class. The file is not among the
+                     server's resources, because a library jar must not configure its application's logging. -->
                 <resource>META-INF/services/ch.qos.logback.classic.spi.Configurator</resource>
-                <file>${maven.multiModuleProjectDirectory}/verification/config/services/ch.qos.logback.classic.spi.Configurator</file>
+                <file>${maven.multiModuleProjectDirectory}/reference-server/src/main/shade/ch.qos.logback.classic.spi.Configurator</file>
               </transformer>
               <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                 <resource>META-INF/io.netty.versions.properties</resource>
