@@ -46,6 +46,10 @@
   <properties>
     <!-- A release sets this to its commit. -->
     <baton.commit>unknown</baton.commit>
+    <!-- The last release, which is the second section of CHANGELOG.md. Until there is one, japicmp has nothing to compare
+         with. .ci/release checks both properties. -->
+    <baton.last.release></baton.last.release>
+    <japicmp.skip>true</japicmp.skip>
     <!-- Modules with public packages set this to verify, which makes japicmp compare them with the last release. -->
     <baton.japicmp.phase>none</baton.japicmp.phase>
     <!-- Published modules that bundle libraries in a runnable jar set this to false, to get an SBOM. -->
@@ -716,7 +720,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version> <!-- 3.2.0 warns about each Maven property when it exports Ant's -->
+        <version>3.1.0</version>
         <executions>
           <!-- Must follow the flatten plugin, whose POM it rewrites. -->
           <execution>
@@ -732,35 +736,6 @@
                 <xslt in="${pom}" out="${pom}.new" force="true"
                       style="${maven.multiModuleProjectDirectory}/tools/release/published-pom.xsl"/>
                 <move file="${pom}.new" tofile="${pom}"/>
-              </target>
-            </configuration>
-          </execution>
-          <!-- The first section of CHANGELOG.md describes the next release, so the second one names the last release. -->
-          <execution>
-            <id>last-release</id>
-            <phase>${baton.japicmp.phase}</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <exportAntProperties>true</exportAntProperties>
-              <target>
-                <loadfile property="baton.last.release" srcFile="${maven.multiModuleProjectDirectory}/CHANGELOG.md"
-                          encoding="UTF-8">
-                  <filterchain>
-                    <containsregex pattern="^## (\S+).*" replace="\1"/>
-                    <headfilter skip="1" lines="1"/>
-                    <striplinebreaks/>
-                  </filterchain>
-                </loadfile>
-                <condition property="japicmp.skip" value="false" else="true">
-                  <isset property="baton.last.release"/>
-                </condition>
-                <condition property="baton.comparison" value="japicmp compares with ${baton.last.release}."
-                           else="CHANGELOG.md has no earlier release, so japicmp compares nothing.">
-                  <isset property="baton.last.release"/>
-                </condition>
-                <echo level="info" message="${baton.comparison}"/>
               </target>
             </configuration>
           </execution>

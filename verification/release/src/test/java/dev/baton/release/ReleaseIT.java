@@ -62,16 +62,12 @@ class ReleaseIT {
     private static Path release;
     private static UserProjects projects;
 
-    /** The versions in the changelog: the next release, then the earlier ones. */
-    private static List<String> versions;
-
+    /** The next release, which is the first section of the changelog. */
     private static String version;
-    private static String stageOutput;
 
     @BeforeAll
     static void stage() throws Exception {
-        versions = find(Files.readString(ROOT.resolve("CHANGELOG.md")), "(?m)^## (\\S+)");
-        version = versions.get(0);
+        version = find(Files.readString(ROOT.resolve("CHANGELOG.md")), "(?m)^## (\\S+)").get(0);
         release = folder.resolve("release");
         projects = new UserProjects(ROOT, version);
         workspace = new Workspace(folder, release.resolve("repository"));
@@ -89,7 +85,7 @@ class ReleaseIT {
         workspace.set("MAVEN_GPG_KEY", Files.readString(folder.resolve("private.asc")));
         workspace.set("MAVEN_GPG_PASSPHRASE", "secret");
         workspace.set("BATON_RELEASE_DIR", release.toString());
-        stageOutput = script("stage v" + version + " -Dbaton.repository.url=" + ADDRESS)
+        script("stage v" + version + " -Dbaton.repository.url=" + ADDRESS)
                 .success();
     }
 
@@ -403,15 +399,6 @@ class ReleaseIT {
                 .contains("sees the leader killed", "entries in the ledger   19 of 19");
     }
 
-    @Test
-    void theBuildSaysWithWhatItCompares() {
-        assertThat(stageOutput)
-                .contains(
-                        versions.size() == 1
-                                ? "CHANGELOG.md has no earlier release, so japicmp compares nothing."
-                                : "japicmp compares with " + versions.get(1) + ".");
-    }
-
     /**
      * Breaks the API by renaming a blocking method that the client inherits from a non-public class. The build must
      * fail until the changelog mentions it.
@@ -428,15 +415,32 @@ class ReleaseIT {
             }
         }
         String entry = "- `BatonClient.whoAmI` is now `identities`.\n";
-        String build = "mvn -T1 -pl client-core -am -Dmaven.test.skip -Dmaven.source.skip verify";
+        String build = "mvn -T1 -pl client-core -am -Dmaven.test.skip -Dmaven.source.skip verify"
+                + " -Djapicmp.skip=false -Dbaton.last.release=" + version;
 
         Files.writeString(next.resolve("CHANGELOG.md"), "## 99.0.0\n\n## " + version + "\n" + entry);
         assertThat(workspace.run(next, build).failure())
-                .contains("japicmp compares with " + version + ".")
                 .contains("These changes break users of the last release: `BatonClient.whoAmI`. ");
 
         Files.writeString(next.resolve("CHANGELOG.md"), "## 99.0.0\n" + entry + "## " + version + "\n");
-        assertThat(workspace.run(next, build).success()).contains("japicmp compares with " + version + ".");
+        workspace.run(next, build).success();
+    }
+
+    @Test
+    void aReleaseStopsUnlessTheApiIsComparedWithTheLastOne() throws Exception {
+        Path next = folder.resolve("forgotten");
+        workspace.run(next, "cp -a ../release/source/.ci .").success();
+        Files.writeString(next.resolve("CHANGELOG.md"), "## 1.2.0\n\n## 1.1.0\n\n## 1.0.0\n");
+        String stage = "BATON_RELEASE_DIR=target .ci/release stage v1.2.0";
+
+        Files.writeString(next.resolve("pom.xml"), "<baton.last.release>1.0.0</baton.last.release>");
+        assertThat(workspace.run(next, stage).failure())
+                .contains("pom.xml needs <baton.last.release>1.1.0</baton.last.release>");
+
+        Files.writeString(
+                next.resolve("pom.xml"),
+                "<baton.last.release>1.1.0</baton.last.release><japicmp.skip>true</japicmp.skip>");
+        assertThat(workspace.run(next, stage).failure()).contains("Remove japicmp.skip from pom.xml");
     }
 
     @Test
