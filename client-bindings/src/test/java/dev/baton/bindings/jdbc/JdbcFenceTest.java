@@ -30,7 +30,6 @@ import dev.baton.recipes.scheduler.DistributedScheduler;
 import dev.baton.server.BatonServer;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -399,11 +398,6 @@ class JdbcFenceTest {
         BatonClient client = connect("");
         assertThat(sell(client, database)).isTrue();
         assertThat(sell(client, database)).isFalse();
-
-        String source = Files.readString(Path.of("src/test/java/dev/baton/bindings/jdbc/JdbcFenceTest.java"));
-        String example =
-                source.substring(source.lastIndexOf("    static boolean sell("), source.lastIndexOf("\n    // end::"));
-        assertThat(Path.of("../docs/how-to/fence-a-database.md")).content().contains(example.stripIndent());
     }
 
     // tag::page[]

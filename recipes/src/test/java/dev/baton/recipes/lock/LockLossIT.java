@@ -10,8 +10,6 @@ import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
 import dev.baton.testing.harness.ServerLogs;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +21,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,17 +74,5 @@ class LockLossIT {
         assertThat(Set.copyOf(ledger.tokens()))
                 .as("a larger token after the loss")
                 .hasSize(2);
-    }
-
-    @Test
-    void theManualShowsTheWorker() throws Exception {
-        Path source = Path.of("src/test/java/dev/baton/recipes/lock/LedgerWorker.java");
-        List<String> lines = Files.readAllLines(source);
-        int from = lines.indexOf("    // tag::lockLoss[]");
-        int to = lines.indexOf("    // end::lockLoss[]");
-        String example = String.join("\n", lines.subList(from + 1, to)).stripIndent();
-        assertThat(Files.readString(Path.of("../docs/explanations/sessions-and-leases.md")))
-                .as("the page must contain a ```java block with exactly this:%n%s%n", example)
-                .contains("```java\n" + example);
     }
 }

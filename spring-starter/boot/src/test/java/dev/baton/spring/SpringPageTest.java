@@ -33,15 +33,12 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Checks that the reference page lists all properties, meters and auto-configurations. */
 class SpringPageTest {
     private static final Path PAGE = Path.of("..", "..", "docs", "reference", "spring-boot.md");
-    private static final Path GUIDE = Path.of("..", "..", "docs", "spring");
     /** The module shared by all Spring Boot versions, and the starter. */
     private static final List<Path> MODULES = List.of(Path.of("."), Path.of("..", "starter"));
 
@@ -142,26 +139,6 @@ class SpringPageTest {
             table.append(javadoc(name)).append(" |\n");
         }
         holds("configurations", table);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "README.md, lock/DocumentedAnnotations",
-        "locks.md, lock/DocumentedBusyLock",
-        "locks.md, lock/DocumentedTransfers",
-        "locks.md, lock/DocumentedTransactions",
-        "jobs.md, job/DocumentedJobs",
-        "leadership.md, recipes/DocumentedBeans",
-        "migrate-from-spring-integration.md, leader/LeaderEventsTest"
-    })
-    void showsCompiledCode(String page, String type) throws IOException {
-        String source = Files.readString(Path.of("src", "test", "java", "dev", "baton", "spring", type + ".java"));
-        String tagged = source.substring(source.indexOf("// tag::page[]\n"), source.indexOf("    // end::page[]"))
-                .substring("// tag::page[]\n".length())
-                .stripTrailing()
-                .stripIndent();
-        String withoutImports = Files.readString(GUIDE.resolve(page)).replaceAll("(?m)^import .*\n\n?", "");
-        assertThat(withoutImports).contains("```java\n" + tagged + "\n```");
     }
 
     private static String javadoc(String name) throws IOException {

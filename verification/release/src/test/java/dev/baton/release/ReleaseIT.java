@@ -67,7 +67,8 @@ class ReleaseIT {
 
     @BeforeAll
     static void stage() throws Exception {
-        version = find(Files.readString(ROOT.resolve("CHANGELOG.md")), "(?m)^## (\\S+)").get(0);
+        version = find(Files.readString(ROOT.resolve("CHANGELOG.md")), "(?m)^## (\\S+)")
+                .get(0);
         release = folder.resolve("release");
         projects = new UserProjects(ROOT, version);
         workspace = new Workspace(folder, release.resolve("repository"));
@@ -85,8 +86,7 @@ class ReleaseIT {
         workspace.set("MAVEN_GPG_KEY", Files.readString(folder.resolve("private.asc")));
         workspace.set("MAVEN_GPG_PASSPHRASE", "secret");
         workspace.set("BATON_RELEASE_DIR", release.toString());
-        script("stage v" + version + " -Dbaton.repository.url=" + ADDRESS)
-                .success();
+        script("stage v" + version + " -Dbaton.repository.url=" + ADDRESS).success();
     }
 
     @AfterAll

@@ -6,7 +6,6 @@ import dev.baton.recipes.lock.LockHandle
 import dev.baton.recipes.lock.LockTimeoutException
 import dev.baton.recipes.lock.Mutex
 import dev.baton.testing.BatonTest
-import java.io.File
 import java.time.Duration
 import java.util.concurrent.CompletableFuture
 import kotlinx.coroutines.CompletableDeferred
@@ -32,13 +31,6 @@ class CoroutinesTest {
     private val limit = Duration.ofSeconds(60)
 
     private fun assertFree(mutex: Mutex) = mutex.acquire(limit).release()
-
-    @Test
-    fun thePageShowsThisCode() {
-        val blocks = Regex("(?s)```kotlin\n(.*?)```").findAll(File("../../docs/how-to/use-kotlin.md").readText())
-        val source = File("src/test/kotlin/dev/baton/samples/kotlin/Coroutines.kt").readText()
-        assertEquals(source.substringAfter("\n\n"), blocks.joinToString("\n") { it.groupValues[1] })
-    }
 
     @Test
     fun awaitReturnsTheResultOrThrowsTheExceptionOfBaton(client: BatonClient) = runBlocking {

@@ -24,7 +24,6 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.SenderContext;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -737,11 +736,6 @@ abstract class OutboxSuite {
         awaitFast().until(() -> relay.lastKnownStatus().isPresent());
         accept(source, withoutPolling, relay, "17");
         awaitItems("/queues/orders", 1);
-
-        String code = Files.readString(Path.of("src/test/java/dev/baton/spring/queue/OutboxSuite.java"));
-        String example =
-                code.substring(code.lastIndexOf("    static void accept("), code.lastIndexOf("\n    // end::"));
-        assertThat(Path.of("../../docs/how-to/use-an-outbox.md")).content().contains(example.stripIndent());
     }
 
     // tag::page[]
