@@ -48,9 +48,9 @@ class SnippetsTest {
         List<String> shown = blocksWithoutImports(pages);
         assertThat(taggedSnippets(sources))
                 .isNotEmpty()
-                .allSatisfy(snippet -> assertThat(shows(shown, snippet))
-                        .as("%s has a Java block with exactly this code", pages)
-                        .isTrue());
+                .filteredOn(snippet -> !shows(shown, snippet))
+                .as("snippets of %s that no Java block of %s shows exactly", sources, pages)
+                .isEmpty();
     }
 
     @Test
