@@ -36,7 +36,6 @@
     <module>spring-starter/starter-boot3</module>
     <module>samples/quickstart</module>
     <module>client-bindings</module>
-    <module>samples/stale-pong</module>
     <module>samples/recipes</module>
     <module>samples/testing</module>
     <module>samples/kotlin</module>
@@ -47,6 +46,10 @@
   <properties>
     <!-- A release sets this to its commit. -->
     <baton.commit>unknown</baton.commit>
+    <!-- The last release, which is the second section of CHANGELOG.md. Until there is one, japicmp has nothing to compare
+         with. .ci/release checks both properties. -->
+    <baton.last.release></baton.last.release>
+    <japicmp.skip>true</japicmp.skip>
     <!-- Modules with public packages set this to verify, which makes japicmp compare them with the last release. -->
     <baton.japicmp.phase>none</baton.japicmp.phase>
     <!-- Published modules that bundle libraries in a runnable jar set this to false, to get an SBOM. -->
@@ -424,6 +427,24 @@
     </dependencies>
   </dependencyManagement>
 
+  <dependencies>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
   <build>
     <resources>
       <resource>
@@ -636,10 +657,10 @@
                 <file>${maven.multiModuleProjectDirectory}/THIRD-PARTY</file>
               </transformer>
               <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                <!-- Configures logging in the runnable jars through a server class. The library jars carry no
-                     logging configuration. -->
+                <!-- Configures logging in the runnable jars through a server class. The file is not among the
+                     server's resources, because a library jar must not configure its application's logging. -->
                 <resource>META-INF/services/ch.qos.logback.classic.spi.Configurator</resource>
-                <file>${maven.multiModuleProjectDirectory}/verification/config/services/ch.qos.logback.classic.spi.Configurator</file>
+                <file>${maven.multiModuleProjectDirectory}/reference-server/src/main/shade/ch.qos.logback.classic.spi.Configurator</file>
               </transformer>
               <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                 <resource>META-INF/io.netty.versions.properties</resource>
@@ -699,7 +720,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version> <!-- 3.2.0 warns about each Maven property when it exports Ant's -->
+        <version>3.1.0</version>
         <executions>
           <!-- Must follow the flatten plugin, whose POM it rewrites. -->
           <execution>
@@ -715,35 +736,6 @@
                 <xslt in="${pom}" out="${pom}.new" force="true"
                       style="${maven.multiModuleProjectDirectory}/tools/release/published-pom.xsl"/>
                 <move file="${pom}.new" tofile="${pom}"/>
-              </target>
-            </configuration>
-          </execution>
-          <!-- The first section of CHANGELOG.md describes the next release, so the second one names the last release. -->
-          <execution>
-            <id>last-release</id>
-            <phase>${baton.japicmp.phase}</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <exportAntProperties>true</exportAntProperties>
-              <target>
-                <loadfile property="baton.last.release" srcFile="${maven.multiModuleProjectDirectory}/CHANGELOG.md"
-                          encoding="UTF-8">
-                  <filterchain>
-                    <containsregex pattern="^## (\S+).*" replace="\1"/>
-                    <headfilter skip="1" lines="1"/>
-                    <striplinebreaks/>
-                  </filterchain>
-                </loadfile>
-                <condition property="japicmp.skip" value="false" else="true">
-                  <isset property="baton.last.release"/>
-                </condition>
-                <condition property="baton.comparison" value="japicmp compares with ${baton.last.release}."
-                           else="CHANGELOG.md has no earlier release, so japicmp compares nothing.">
-                  <isset property="baton.last.release"/>
-                </condition>
-                <echo level="info" message="${baton.comparison}"/>
               </target>
             </configuration>
           </execution>
