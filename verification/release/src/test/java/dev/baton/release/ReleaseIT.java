@@ -405,18 +405,14 @@ class ReleaseIT {
      */
     @Test
     void aBreakFailsTheBuildUntilTheChangelogNamesIt() throws Exception {
-        Path next = folder.resolve("next");
-        String copy = "cp -a release/source next; find next -name pom.xml -exec sed -i "
-                + "'/<artifactId>baton-/ { n; s|>%s<|>99.0.0-SNAPSHOT<| }' {} +".formatted(version);
-        workspace.run(folder, copy).success();
+        Path next = copyForNextRelease("next");
         try (Stream<Path> files = Files.list(next.resolve("client-core/src/main/java/dev/baton/client"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Files.writeString(file, Files.readString(file).replace("whoAmI(", "identities("));
             }
         }
         String entry = "- `BatonClient.whoAmI` is now `identities`.\n";
-        String build = "mvn -T1 -pl client-core -am -Dmaven.test.skip -Dmaven.source.skip verify"
-                + " -Djapicmp.skip=false -Dbaton.last.release=" + version;
+        String build = apiCheck("client-core");
 
         Files.writeString(next.resolve("CHANGELOG.md"), "## 99.0.0\n\n## " + version + "\n" + entry);
         assertThat(workspace.run(next, build).failure())
@@ -424,6 +420,41 @@ class ReleaseIT {
 
         Files.writeString(next.resolve("CHANGELOG.md"), "## 99.0.0\n" + entry + "## " + version + "\n");
         workspace.run(next, build).success();
+    }
+
+    @Test
+    void aNewPropertyOrStatusFieldIsNoBreakButARemovedMethodIs() throws Exception {
+        Path next = copyForNextRelease("additions");
+        Files.writeString(next.resolve("CHANGELOG.md"), "## 99.0.0\n\n## " + version + "\n");
+        Path spring = next.resolve("spring-starter/boot/src/main/java/dev/baton/spring");
+        Path recipes = next.resolve("recipes/src/main/java/dev/baton/recipes");
+        edit(spring.resolve("job/BatonJobProperties.java"), "boolean enabled)", "boolean enabled, int added)");
+        edit(spring.resolve("autoconfigure/BatonProperties.java"), "record Backoff(", "record Backoff(int added, ");
+        edit(recipes.resolve("queue/QueueStatus.java"), "record QueueStatus(", "record QueueStatus(int added, ");
+        edit(recipes.resolve("queue/QueueStatus.java"), "new QueueStatus(", "new QueueStatus(0, ");
+        workspace.run(next, apiCheck("spring-starter/boot")).success();
+
+        edit(recipes.resolve("lock/Mutex.java"), "public Optional<LockParticipant> request", "Optional<LockParticipant> request");
+        assertThat(workspace.run(next, apiCheck("recipes")).failure())
+                .contains("These changes break users of the last release: `Mutex.requestRevocation`. ");
+    }
+
+    private static Path copyForNextRelease(String name) throws Exception {
+        String copy = "cp -a release/source %1$s; find %1$s -name pom.xml -exec sed -i".formatted(name)
+                + " '/<artifactId>baton-/ { n; s|>%s<|>99.0.0-SNAPSHOT<| }' {} +".formatted(version);
+        workspace.run(folder, copy).success();
+        return folder.resolve(name);
+    }
+
+    private static String apiCheck(String module) {
+        return "mvn -T1 -pl " + module + " -am -Dmaven.test.skip -Dmaven.source.skip verify"
+                + " -Djapicmp.skip=false -Dbaton.last.release=" + version;
+    }
+
+    private static void edit(Path file, String old, String replacement) throws IOException {
+        String text = Files.readString(file);
+        assertThat(text).contains(old);
+        Files.writeString(file, text.replace(old, replacement));
     }
 
     @Test
