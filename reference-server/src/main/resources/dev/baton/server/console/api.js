@@ -15,19 +15,40 @@ export class CommandError extends Error {
   }
 }
 
-/** The operator's credentials, kept only in this page's memory. */
-export const operator = { authorization: null, unverified: false, changes: false };
+/** Runs commands on behalf of the operator. */
+export class Api {
+  /** @param authorization returns the current value of the Authorization header, or null */
+  constructor(authorization) {
+    this.authorization = authorization;
+  }
 
-/** Runs a read-only command and returns its response. */
-export const read = (name, parameters) => send('GET', name, parameters);
+  /** Runs a read-only command and returns its response. */
+  read(name, parameters) {
+    return send('GET', name, this.authorization(), parameters);
+  }
 
-/** Runs a command that changes something. The operator must have allowed changes. */
-export const change = (name, parameters, body) => send('POST', name, parameters, body);
+  /** Returns a command's response, or null if the server does not support the command or cannot run it right now. */
+  async readIfPossible(name, parameters) {
+    try {
+      return await this.read(name, parameters);
+    } catch (error) {
+      if (error.status === 0) {
+        throw error;
+      }
+      return null;
+    }
+  }
+
+  /** Runs a command that changes something. The operator must have allowed changes. */
+  change(name, parameters, body) {
+    return send('POST', name, this.authorization(), parameters, body);
+  }
+}
 
 /** Returns whether the ensemble knows these credentials. */
-export const verify = async (authorization) => (await send('GET', 'identity', {}, undefined, authorization)).verified;
+export const verify = async (authorization) => (await send('GET', 'identity', authorization)).verified;
 
-async function send(method, name, parameters = {}, body, authorization = operator.authorization) {
+async function send(method, name, authorization, parameters = {}, body) {
   const query = new URLSearchParams(parameters).toString();
   const headers = authorization ? { Authorization: authorization } : {};
   let response;
@@ -44,19 +65,8 @@ async function send(method, name, parameters = {}, body, authorization = operato
   // The server explains every failure in `error`, so any other failure comes from the network or a proxy.
   if (!json || !response.ok) {
     const status = response && !response.ok ? ` A proxy returned HTTP status ${response.status}.` : '';
-    throw new CommandError(0, `The server is not responding.${status}${method === 'POST' ? ' The change may or may not have been made.' : ''}`);
+    const outcome = method === 'POST' ? ' The change may or may not have been made.' : '';
+    throw new CommandError(0, `The server is not responding.${status}${outcome}`);
   }
   return json;
-}
-
-/** Returns a command's response, or null if the server does not support the command or cannot run it right now. */
-export async function readIfPossible(name, parameters) {
-  try {
-    return await read(name, parameters);
-  } catch (error) {
-    if (error.status === 0) {
-      throw error;
-    }
-    return null;
-  }
 }

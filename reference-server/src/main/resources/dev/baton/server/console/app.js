@@ -1,202 +1,135 @@
-/** Shows one page at a time below a common header, refreshes its data, and handles keyboard shortcuts. */
+/** Shows one page at a time below a common header. */
 
+import { useErrorBoundary, useLayoutEffect, useState } from './lib/hooks.js';
 import { render } from './lib/preact.js';
-import { CommandError, operator } from './api.js';
 import { html } from './components.js';
-import { connectString, ensembleName, isEnsembleKnown, loadEnsemble, supports } from './ensemble.js';
+import { DialogProvider } from './dialog.js';
 import { clock, word } from './format.js';
-import { Failure, askForIdentity } from './identity.js';
+import { Failure, SignInButton } from './identity.js';
+import { useShortcuts } from './keyboard.js';
+import { OperatorProvider, useOperator } from './operator.js';
+import { PAGES, PageContext, internalError, useCurrentPage, visiblePages } from './pages.js';
 import { findings } from './verdict.js';
 
-/**
- * Each page is a module in `views` that exports `load` and `View`, and is fetched when the operator first opens it. A
- * page is hidden if the servers lack the command that it `needs`.
- */
-const PAGES = {
-  overview: { title: 'Overview' },
-  jobs: { title: 'Jobs', needs: 'jobs' },
-  queues: { title: 'Queues', needs: 'queues' },
-  services: { title: 'Services', needs: 'services' },
-  locks: { title: 'Locks' },
-  sessions: { title: 'Sessions' },
-  tree: { title: 'Tree' },
-  slow: { title: 'Slow requests', needs: 'slow', otherwise: 'Apache ZooKeeper does not record slow writes.' },
-  backups: { title: 'Backups' },
-  members: { title: 'Members', needs: 'members', otherwise: 'This is a standalone server, so there are no other members.' },
-  settings: { title: 'Settings' },
-};
-const REFRESH_MILLIS = 2000;
 const SHORTCUTS = 9;
 
-/** A hung server never fails a request. After this long, the header stops showing its last verdict. */
-const STALE_MILLIS = 10_000;
+const App = () => html`
+  <${OperatorProvider}>
+    <${DialogProvider}><${Console} /><//>
+  <//>`;
 
-/** The current page with its data, or with the error that kept it from loading. */
-let shown = { name: route().name };
-let timer = 0;
-let staleTimer = null;
-let loads = 0;
-
-const visiblePages = () => Object.keys(PAGES).filter((name) => supports(PAGES[name].needs));
-
-/** Returns the page and the parameters in the URL, for example `#/tree?path=/a`. */
-function route() {
-  // Only the first question mark is a separator. A znode's name can contain more.
-  const [name, query = ''] = location.hash.replace(/^#\//, '').split(/\?(.*)/);
-  return { name: Object.hasOwn(PAGES, name) ? name : 'overview', parameters: Object.fromEntries(new URLSearchParams(query)) };
+function Console() {
+  const { api } = useOperator();
+  const { shown, page } = useCurrentPage(api);
+  const { name, ensemble, loaded, stale } = shown;
+  const pages = visiblePages(ensemble);
+  const title = loaded && PAGES[name].title;
+  useShortcuts(pages);
+  useLayoutEffect(() => {
+    if (title) {
+      document.title = [title, ensemble.name, 'Baton'].filter(Boolean).join(' · ');
+    }
+  }, [title, ensemble.name]);
+  // When a page opens, show what its URL selects. A refresh must not scroll.
+  useLayoutEffect(() => {
+    if (title) {
+      performance.mark('view');
+      document.querySelector('main li[aria-current], main .chosen')?.scrollIntoView({ block: 'center' });
+    }
+  }, [title]);
+  return html`
+    <${PageContext.Provider} value=${page}>
+      <${Header} shown=${shown} pages=${pages} />
+      ${stale && loaded && html`<${StaleNotice} loaded=${loaded} />`}
+      <${Main} shown=${shown} />
+      ${loaded && html`<${Footer} ensemble=${ensemble} loaded=${loaded} pages=${pages} />`}
+    <//>`;
 }
 
-/** Returns the result of some requests as `value`, or their failure as `error`. */
-const attempt = (promise) => promise.then((value) => ({ value }),
-  (error) => ({ error: error instanceof CommandError ? error : internalError(error) }));
-
-/** Logs a bug and returns an error to show. Rethrowing it would stop the refreshes, and freeze the verdict in the header. */
-function internalError(error) {
-  reportError(error);
-  return new Error(`Internal error in the console: ${error.message}`);
-}
-
-function markStale() {
-  shown.stale = true;
-  redraw();
-}
-
-async function loadPage({ name, parameters }, ensemble) {
-  const page = await import(`./views/${name}.js`).catch(() => {
-    throw new CommandError(0, 'The server is not responding. Reload this page once it is back.');
-  });
-  if (!isEnsembleKnown()) {
-    await ensemble; // The page must know which commands it can use.
-  }
-  return supports(PAGES[name].needs) ? { page, data: await page.load(parameters) } : { hidden: true };
-}
-
-async function load() {
-  clearTimeout(timer);
-  const next = route();
-  const number = ++loads;
-  // Only a response resets this timer. An operator who keeps switching pages must not postpone it.
-  staleTimer ??= setTimeout(markStale, STALE_MILLIS);
-  const ensemble = attempt(loadEnsemble());
-  const [health, content] = await Promise.all([ensemble, attempt(loadPage(next, ensemble))]);
-  if (number !== loads) {
-    return; // The operator has moved on to another page.
-  }
-  clearTimeout(staleTimer);
-  staleTimer = null;
-  const opened = shown.name !== next.name || !shown.loaded;
-  shown = { ...next, ...content.value, error: content.error, health: health.value, offline: Boolean(health.error), loaded: Date.now() };
-  document.title = [PAGES[next.name].title, ensembleName(), 'Baton'].filter(Boolean).join(' · ');
-  redraw();
-  if (opened) {
-    performance.mark('view');
-    document.querySelector('main li[aria-current], main .chosen')?.scrollIntoView({ block: 'center' });
-  }
-  if (!document.hidden) {
-    timer = setTimeout(load, shown.page?.reloadMillis ?? REFRESH_MILLIS);
-  }
-}
-
-function redraw() {
-  try {
-    draw();
-  } catch (error) {
-    shown.error = internalError(error);
-    render(null, document.getElementById('page')); // Discard the half-updated page.
-    draw();
-  }
-}
-
-function draw() {
-  const { name, loaded, stale } = shown;
-  const pages = visiblePages();
-  render(html`
+function Header({ shown, pages }) {
+  const { operator } = useOperator();
+  const { name } = shown.ensemble;
+  return html`
     <header>
       <a class="name" href="#/overview">Baton</a>
-      <span class="ensemble" title=${ensembleName()}>${ensembleName()}</span>
-      ${healthBadge(shown)}
-      <button type="button" onClick=${() => askForIdentity(load)}>
-        ${operator.unverified ? 'Unverified user' : operator.changes ? 'Changes enabled' : operator.authorization ? 'Signed in' : 'Read-only'}
-      </button>
-      <nav aria-label="Pages">${pages.map((page, i) => html`
-        <a href="#/${page}" aria-current=${page === name ? 'page' : null} title=${i < SHORTCUTS ? `Shortcut: ${i + 1}` : null}>${PAGES[page].title}</a>`)}</nav>
-    </header>
-    ${stale && loaded && html`<p class="notice warning">Waiting for the server. This page shows the state at ${clock(loaded)}.</p>`}
-    <main key=${name} class=${stale ? 'stale' : null}>${body(shown)}</main>
-    ${loaded && html`<footer>${hint()}Updated at ${clock(loaded)} · Press 1 to ${Math.min(SHORTCUTS, pages.length)} to switch pages, and / to search or filter.</footer>`}`,
-  document.getElementById('page'));
+      <span class="ensemble" title=${name}>${name}</span>
+      <${HealthBadge} shown=${shown} />
+      <${SignInButton}>${statusOf(operator)}<//>
+      <${Navigation} pages=${pages} current=${shown.name} />
+    </header>`;
 }
 
-function healthBadge({ health, offline, stale, loaded }) {
-  const [first, ...others] = offline || stale
-    ? [{ level: offline ? 'error' : 'unknown', sentence: `Health unknown: ${offline ? 'the server is not responding' : 'waiting for the server'}.` }]
-    : loaded ? findings({ health }) : [{ level: 'unknown', sentence: 'Loading…' }];
+function statusOf({ unverified, changes, authorization }) {
+  if (unverified) {
+    return 'Unverified user';
+  }
+  return changes ? 'Changes enabled' : authorization ? 'Signed in' : 'Read-only';
+}
+
+function Navigation({ pages, current }) {
+  const link = (page, i) => html`
+    <a href="#/${page}" aria-current=${page === current ? 'page' : null}
+        title=${i < SHORTCUTS ? `Shortcut: ${i + 1}` : null}>
+      ${PAGES[page].title}
+    </a>`;
+  return html`<nav aria-label="Pages">${pages.map(link)}</nav>`;
+}
+
+function HealthBadge({ shown }) {
+  const [first, ...others] = findingsOf(shown);
   return html`
     <a class="health ${first.level}" href="#/overview" title=${first.detail}>
       <span role="status">${first.sentence}${others.length > 0 && ` (+${others.length} more)`}</span>
     </a>`;
 }
 
-function body({ name, parameters, page, data, health, error, hidden, stale }) {
+function findingsOf({ health, offline, stale, loaded }) {
+  if (offline) {
+    return [{ level: 'error', sentence: 'Health unknown: the server is not responding.' }];
+  }
+  if (stale) {
+    return [{ level: 'unknown', sentence: 'Health unknown: waiting for the server.' }];
+  }
+  return loaded ? findings({ health }) : [{ level: 'unknown', sentence: 'Loading…' }];
+}
+
+const StaleNotice = ({ loaded }) => html`
+  <p class="notice warning">Waiting for the server. This page shows the state at ${clock(loaded)}.</p>`;
+
+/** Shows the current page. If rendering it fails, this shows the error instead, and tries again with the next data. */
+function Main({ shown }) {
+  const [bug, setBug] = useState(null);
+  useErrorBoundary((error) => setBug({ loaded: shown.loaded, error: internalError(error) }));
+  const failed = bug !== null && bug.loaded === shown.loaded;
+  // Another key discards the half-updated page.
+  return html`
+    <main key=${failed ? 'failed' : shown.name} class=${shown.stale ? 'stale' : null}>
+      <${Content} ...${shown} error=${failed ? bug.error : shown.error} />
+    </main>`;
+}
+
+function Content({ name, view, data, health, error, hidden, stale }) {
+  const { title, otherwise = 'This console does not have this page.' } = PAGES[name];
   if (error || hidden) {
     return html`
-      <h1>${PAGES[name].title}</h1>
-      ${hidden ? html`<p>${PAGES[name].otherwise ?? 'This console does not have this page.'}</p>` : html`<${Failure} error=${error} retry=${load} />`}`;
+      <h1>${title}</h1>
+      ${hidden ? html`<p>${otherwise}</p>` : html`<${Failure} error=${error} />`}`;
   }
-  return page && html`<${page.View} ...${data} health=${stale ? null : health} parameters=${parameters} reload=${load} redraw=${redraw} />`;
+  return view && html`<${view.View} ...${data} health=${stale ? null : health} />`;
 }
 
-const hint = () => !supports('jobs') && html`
-  <p>To manage jobs, queues and services, or to edit znodes, run <code>baton console --connect ${word(connectString())}</code></p>`;
-
-function onKey(event) {
-  if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) {
-    return;
-  }
-  const filter = document.querySelector('input[type=search]');
-  const page = visiblePages()[Number(event.key) - 1];
-  if (moveInMatches(event, filter)) {
-    event.preventDefault();
-  } else if (event.target.closest('input, select, textarea, dialog')) {
-    // The operator is typing.
-  } else if (page) {
-    location.hash = `#/${page}`;
-  } else if (event.key === '/' && filter) {
-    event.preventDefault();
-    filter.focus();
-    filter.select();
-  }
+function Footer({ ensemble, loaded, pages }) {
+  const keys = `Press 1 to ${Math.min(SHORTCUTS, pages.length)} to switch pages, and / to search or filter.`;
+  return html`
+    <footer>
+      ${!ensemble.supports('jobs') && html`<${LocalConsoleHint} connectString=${ensemble.connectString} />`}
+      Updated at ${clock(loaded)} · ${keys}
+    </footer>`;
 }
 
-/** Opens the filter's only match, or moves the focus between the filter and its matches. Returns whether it handled the key. */
-function moveInMatches({ key, target }, filter) {
-  const matches = [...document.querySelectorAll('main [data-match]')];
-  if (key === 'Enter' && target === filter && matches.length === 1) {
-    matches[0].click();
-    return true;
-  }
-  const stops = [filter, ...matches].filter(Boolean);
-  const step = { ArrowDown: 1, ArrowUp: -1 }[key];
-  const next = step && stops.includes(target) && stops[stops.indexOf(target) + step];
-  if (next) {
-    next.focus();
-  }
-  return Boolean(next);
+function LocalConsoleHint({ connectString }) {
+  const command = `baton console --connect ${word(connectString)}`;
+  return html`<p>To manage jobs, queues and services, or to edit znodes, run <code>${command}</code></p>`;
 }
 
-/** A tab in the background does not refresh, so its verdict can be hours old when the operator returns. */
-function onVisibilityChange() {
-  clearTimeout(timer);
-  if (!document.hidden) {
-    if (Date.now() - shown.loaded > STALE_MILLIS) {
-      markStale();
-    }
-    load();
-  }
-}
-
-addEventListener('hashchange', load);
-addEventListener('keydown', onKey);
-document.addEventListener('visibilitychange', onVisibilityChange);
-redraw();
-load();
+render(html`<${App} />`, document.getElementById('page'));

@@ -1,13 +1,16 @@
 /** What the pages for jobs, queues and services share. Only `baton console` has their commands. */
 
-import { read } from './api.js';
 import { Filter, breakable, html } from './components.js';
 import { Failure } from './identity.js';
+import { usePage } from './pages.js';
 
-/** Runs a command for the subtree in the URL. If that is invalid or protected, the page must still offer to choose another. */
-export async function readBelow(command, parameters) {
+/**
+ * Runs a command for the subtree in the URL. If that is invalid or protected, the page must still offer to choose
+ * another.
+ */
+export async function readBelow(api, command, parameters) {
   try {
-    return await read(command, parameters);
+    return await api.read(command, parameters);
   } catch (error) {
     if (error.status === 400 || error.denied) {
       return { failure: error };
@@ -23,39 +26,55 @@ function link(parameters) {
 }
 
 /** A link that expands and collapses the details below the row of a path. */
-export const opener = (path, { root, path: open }, label = path) => html`
-  <a class="opens" data-match aria-expanded=${String(path === open)} href=${link({ root, path: path !== open && path })}>${breakable(label)}</a>`;
+export function Opener({ path, label = path }) {
+  const { root, path: open } = usePage().parameters;
+  const isOpen = path === open;
+  const target = link({ root, path: !isOpen && path });
+  return html`<a class="opens" data-match aria-expanded=${String(isOpen)} href=${target}>${breakable(label)}</a>`;
+}
 
 /** Shows a status as a word, in a color that says whether it needs attention. */
 export const badge = (label, level = 'quiet') => html`<span class="badge ${level}">${label}</span>`;
 
 /**
- * The frame of a page: its title, summary and filter, and a field for the subtree to search.
+ * The frame of a page: its title and summary, a field for the `filter` in its state, and one for the subtree to search.
  * @param answer the result of `readBelow`
- * @param filter an object whose `text` is edited
  */
-export function Page({ title, summary, answer: { roots, refused = [], damaged = [], failure }, filter, parameters, reload, redraw, children }) {
+export function Page({ title, summary, answer: { roots, refused = [], damaged = [], failure }, children }) {
+  const refusal = `This list is incomplete: you do not have permission to read ${refused.join(', ')}.`;
+  const damage = `This list is incomplete: cannot parse ${damaged.join(', ')}.`;
+  return html`
+    <h1>${title}</h1>
+    ${!failure && html`<p class="quiet">${summary}</p>`}
+    <${ScopeForm} roots=${roots} />
+    ${refused.length > 0 && html`<${Failure} error=${{ denied: true, message: refusal }} />`}
+    ${damaged.length > 0 && html`<p class="notice error">${damage}</p>`}
+    ${failure ? html`<${Failure} error=${failure} />` : children}`;
+}
+
+function ScopeForm({ roots }) {
+  const { parameters, state, update } = usePage();
   const choose = (event) => {
     event.preventDefault();
     location.hash = link({ root: event.target.elements.root.value.trim() });
   };
+  const rootField = html`
+    <input key=${parameters.root} name="root" type="text" defaultValue=${parameters.root}
+      placeholder=${roots?.join(' and ')} />`;
   return html`
-    <h1>${title}</h1>
-    ${!failure && html`<p class="quiet">${summary}</p>`}
     <form class="row scope" onSubmit=${choose}>
-      <${Filter} value=${filter.text} changed=${(value) => { filter.text = value; redraw(); }} />
-      <label>Look below <input key=${parameters.root} name="root" type="text" defaultValue=${parameters.root} placeholder=${roots?.join(' and ')} /></label>
+      <${Filter} value=${state.filter} changed=${(filter) => update({ filter })} />
+      <label>Look below ${rootField}</label>
       <button type="submit">Go</button>
-    </form>
-    ${refused.length > 0 && html`
-      <${Failure} error=${{ denied: true, message: `This list is incomplete: you do not have permission to read ${refused.join(', ')}.` }} retry=${reload} />`}
-    ${damaged.length > 0 && html`<p class="notice error">This list is incomplete: cannot parse ${damaged.join(', ')}.</p>`}
-    ${failure ? html`<${Failure} error=${failure} retry=${reload} />` : children}`;
+    </form>`;
 }
 
-/** Returns the rows in which a filter's text occurs, ignoring case. */
-export const matching = (rows, filter, textOf) => rows.filter((row) => textOf(row).toLowerCase().includes(filter.text.toLowerCase()));
+/** Returns the rows in which a filter occurs, ignoring case. */
+export const matching = (rows, filter, textOf) =>
+  rows.filter((row) => textOf(row).toLowerCase().includes(filter.toLowerCase()));
 
 /** Explains an empty table. */
 export const noneOf = (noun, all, { roots, refused }) =>
-  (all.length > 0 ? `No ${noun} match.` : `No ${noun} ${refused?.length ? 'that you may read ' : ''}were found below ${roots?.join(' or ')}.`);
+  all.length > 0
+    ? `No ${noun} match.`
+    : `No ${noun} ${refused?.length ? 'that you may read ' : ''}were found below ${roots?.join(' or ')}.`;

@@ -1,16 +1,19 @@
 /** Components shared by all pages. Preact never turns text into markup, so client data cannot inject scripts. */
 
+import { useRef, useState } from './lib/hooks.js';
 import htm from './lib/htm.js';
-import { Component, h } from './lib/preact.js';
+import { h } from './lib/preact.js';
 import { ago, clock, duration, time } from './format.js';
 
+/** Turns a template into elements. It drops whitespace that contains a line break, so do not wrap within a sentence. */
 export const html = htm.bind(h);
 
 /** A server's clock can be slightly ahead of the browser's. */
 const CLOCK_SKEW_MILLIS = 1000;
 
 /**
- * A table that can be sorted by clicking a column header. On a narrow screen, each row becomes a list of labels and values.
+ * A table that can be sorted by clicking a column header. On a narrow screen, each row becomes a list of labels and
+ * values.
  * @param columns each has a `title` and a `cell` function; `number: true` right-aligns it; `sort` returns the sort key.
  *   Falsy entries are skipped
  * @param rows the values
@@ -18,76 +21,96 @@ const CLOCK_SKEW_MILLIS = 1000;
  * @param below returns content to show below a value's row, spanning all columns
  * @param small whether the table fits a narrow screen without changing its layout
  */
-export class Table extends Component {
-  render({ columns: given, rows, row = () => ({}), below = () => null, empty = 'None.', small = false }, { order }) {
-    if (rows.length === 0) {
-      return html`<p class="quiet">${empty}</p>`;
-    }
-    const columns = given.filter(Boolean);
-    const sortKey = order && columns[order.column]?.sort;
-    const sorted = sortKey ? sortBy(rows, sortKey, order.descending) : rows;
-    const sort = (column) => this.setState({
-      order: { column, descending: order?.column === column ? !order.descending : Boolean(columns[column].number) },
-    });
-    const title = (column, i) => html`
-      <th class=${column.number ? 'number' : null} scope="col"
-          aria-sort=${order?.column === i ? (order.descending ? 'descending' : 'ascending') : null}>
-        ${column.sort ? html`<button type="button" onClick=${() => sort(i)}>${column.title}</button>` : column.title}
-      </th>`;
-    const line = (value, i) => {
-      const { key = i, ...properties } = row(value);
-      const more = below(value);
-      return [
-        html`<tr key=${key} ...${properties}>${columns.map((column) => html`
-          <td class=${column.number ? 'number' : column.wide ? 'wide' : null} data-title=${column.title}><div>${column.cell(value)}</div></td>`)}</tr>`,
-        more && html`<tr key=${`below ${key}`} class="below"><td colspan=${columns.length}>${more}</td></tr>`,
-      ];
-    };
-    return html`
-      <div class="scroll"><table class=${small ? 'small' : 'large'}>
-        <thead><tr>${columns.map(title)}</tr></thead>
-        <tbody>${sorted.flatMap(line).filter(Boolean)}</tbody>
-      </table></div>`;
+export function Table({ columns: given, rows, row = () => ({}), below = () => null, empty = 'None.', small = false }) {
+  const [order, setOrder] = useState(null);
+  if (rows.length === 0) {
+    return html`<p class="quiet">${empty}</p>`;
   }
+  const columns = given.filter(Boolean);
+  const sortKey = order && columns[order.column]?.sort;
+  const sorted = sortKey ? sortBy(rows, sortKey, order.descending) : rows;
+  const header = (column, i) => {
+    const current = order?.column === i ? order : null;
+    const sort = () => setOrder({ column: i, descending: current ? !current.descending : Boolean(column.number) });
+    return html`<${ColumnHeader} column=${column} order=${current} sort=${sort} />`;
+  };
+  const lines = (value, i) => {
+    const { key = i, ...properties } = row(value);
+    const more = below(value);
+    return [
+      html`<tr key=${key} ...${properties}>${columns.map((column) => cell(column, value))}</tr>`,
+      more && html`<tr key="below ${key}" class="below"><td colspan=${columns.length}>${more}</td></tr>`,
+    ];
+  };
+  return html`
+    <div class="scroll">
+      <table class=${small ? 'small' : 'large'}>
+        <thead><tr>${columns.map(header)}</tr></thead>
+        <tbody>${sorted.flatMap(lines).filter(Boolean)}</tbody>
+      </table>
+    </div>`;
 }
 
+/** @param order the table's order if it is sorted by this column, or else null */
+const ColumnHeader = ({ column, order, sort }) => html`
+  <th class=${column.number ? 'number' : null} scope="col"
+      aria-sort=${order && (order.descending ? 'descending' : 'ascending')}>
+    ${column.sort ? html`<button type="button" onClick=${sort}>${column.title}</button>` : column.title}
+  </th>`;
+
+const cell = (column, value) => html`
+  <td class=${column.number ? 'number' : column.wide ? 'wide' : null} data-title=${column.title}>
+    <div>${column.cell(value)}</div>
+  </td>`;
+
 function sortBy(rows, key, descending) {
-  const compare = (a, b) => (a === b ? 0 : a === null || a === undefined ? 1 : b === null || b === undefined ? -1 : a < b ? -1 : 1);
+  const compare = (a, b) =>
+    a === b ? 0 : a === null || a === undefined ? 1 : b === null || b === undefined ? -1 : a < b ? -1 : 1;
   const sorted = [...rows].sort((a, b) => compare(key(a), key(b)));
   return descending ? sorted.reverse() : sorted;
 }
 
 /** A shell command with a copy button. */
-export class Command extends Component {
-  /** Browsers offer `navigator.clipboard` only over HTTPS and on localhost. If copying fails, the text stays selected. */
-  copy() {
-    getSelection().selectAllChildren(this.base.querySelector('pre'));
+export function Command({ text }) {
+  const element = useRef(null);
+  const [copied, setCopied] = useState(null);
+  // Browsers offer `navigator.clipboard` only over HTTPS and on localhost. If copying fails, the text stays selected.
+  const copy = () => {
+    getSelection().selectAllChildren(element.current);
     if (document.execCommand('copy')) {
       getSelection().removeAllRanges();
-      this.setState({ copied: this.props.text });
+      setCopied(text);
     }
-  }
-
-  render({ text }, { copied }) {
-    return html`<div class="copy"><pre>${text}</pre><button type="button" onClick=${() => this.copy()}>${copied === text ? 'Copied' : 'Copy'}</button></div>`;
-  }
+  };
+  return html`
+    <div class="copy">
+      <pre ref=${element}>${text}</pre>
+      <button type="button" onClick=${copy}>${copied === text ? 'Copied' : 'Copy'}</button>
+    </div>`;
 }
 
-/** A page's filter field. The page marks its matches with `data-match`, so that Enter and the arrow keys can reach them. */
+/** A page's filter field. The page marks its matches with `data-match`, so that Enter and the arrow keys reach them. */
 export const Filter = ({ hint = 'Filter', value, changed }) => html`
-  <input type="search" placeholder=${hint} aria-label="Filter" value=${value} onInput=${(event) => changed(event.target.value)} />`;
+  <input type="search" placeholder=${hint} aria-label="Filter" value=${value}
+    onInput=${(event) => changed(event.target.value)} />`;
 
-const distance = (moment) => (moment > Date.now() + CLOCK_SKEW_MILLIS ? `in ${duration(moment - Date.now())}` : ago(moment));
+/** Shows a list of name-value pairs. */
+export const Facts = ({ pairs }) => html`
+  <dl>${pairs.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
+
+const distance = (moment) =>
+  moment > Date.now() + CLOCK_SKEW_MILLIS ? `in ${duration(moment - Date.now())}` : ago(moment);
 
 /** Shows a timestamp as a clock time, which can be matched with log files, followed by how far away it is. */
 export const when = (moment) => html`
-  <span class="when" title=${time(moment)}><time datetime=${new Date(moment).toISOString()}>${clock(moment)}</time> <span class="quiet">${distance(moment)}</span></span>`;
+  <span class="when" title=${time(moment)}>
+    <time datetime=${new Date(moment).toISOString()}>${clock(moment)}</time>
+    ${' '}
+    <span class="quiet">${distance(moment)}</span>
+  </span>`;
 
 /** Shows a path or an option name that wraps only after a slash or a dot, unless a single part is too long. */
 export const breakable = (path) => path.split(/(?<=[/.])/).map((part) => html`<span class="part">${part}</span>`);
-
-/** Shows a list of name-value pairs. */
-export const facts = (pairs) => html`<dl>${pairs.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
 
 /** Returns the style that positions the bar for a time range on a time axis. */
 export function bar(from, to, { begin, end }) {

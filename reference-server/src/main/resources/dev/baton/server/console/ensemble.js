@@ -1,29 +1,34 @@
-/** What every page needs to know about the ensemble: its name, its health, and the commands that its servers support. */
+/** What every page needs to know about the ensemble: its name, and the commands that its servers support. */
+export class Ensemble {
+  /** @param about the response to the `about` command, or null if there has been none yet */
+  constructor(about) {
+    this.about = about;
+  }
 
-import { readIfPossible } from './api.js';
+  get isKnown() {
+    return this.about !== null;
+  }
 
-/** The last response to the `about` command. It is kept while the server is down, so that the header keeps its name. */
-let about = null;
+  get name() {
+    return this.about ? this.about.name || nameOfHosts(this.about.hosts) : '';
+  }
 
-export async function loadEnsemble() {
-  const [latest, health] = await Promise.all([readIfPossible('about'), readIfPossible('health')]);
-  about = latest ?? about;
-  return health;
+  /** The connect string with which `baton console` can reach this ensemble. */
+  get connectString() {
+    return this.about.connect;
+  }
+
+  supports(command) {
+    return !this.about?.unsupported.includes(command);
+  }
+
+  /** Returns the response to an optional command, or null if it is unsupported or fails. */
+  async readIfSupported(api, command) {
+    return this.supports(command) ? api.readIfPossible(command) : null;
+  }
 }
 
-export const isEnsembleKnown = () => about !== null;
-
-export const supports = (command) => !about?.unsupported.includes(command);
-
-/** Returns the connect string with which `baton console` can reach this ensemble. */
-export const connectString = () => about.connect;
-
-/** Returns the response to an optional command, or null if it is unsupported or fails. */
-export const readIfSupported = async (command, parameters) => (supports(command) ? readIfPossible(command, parameters) : null);
-
-export const ensembleName = () => (about ? about.name || nameOfHosts(about.hosts) : '');
-
-/** Names an ensemble that has no configured name: after its Kubernetes Service and namespace, or else after its hosts. */
+/** Names an ensemble without a configured name after its Kubernetes Service and namespace, or else after its hosts. */
 export function nameOfHosts(hosts) {
   const names = hosts.map((host) => /^[^.]+\.([^.]+\.[^.]+)\.svc(\.|$)/.exec(host)?.[1] ?? host);
   return [...new Set(names)].join(', ');

@@ -45,7 +45,10 @@ export const time = (value) => new Date(value).toLocaleString('en-GB', { dateSty
 export function clock(value) {
   const [date, today] = [new Date(value), new Date()];
   const year = date.getFullYear() === today.getFullYear() ? undefined : 'numeric';
-  const day = date.toDateString() === today.toDateString() ? '' : `${date.toLocaleDateString('en-GB', { day: 'numeric', month: 'short', year })} `;
+  const day =
+    date.toDateString() === today.toDateString()
+      ? ''
+      : `${date.toLocaleDateString('en-GB', { day: 'numeric', month: 'short', year })} `;
   return day + date.toLocaleTimeString('en-GB');
 }
 
@@ -85,7 +88,10 @@ export function hex(data, rowsMax = 256) {
   const rows = [];
   for (let at = 0; at < data.length && rows.length < rowsMax; at += 16) {
     const row = [...data.subarray(at, at + 16)];
-    const numbers = row.map((b) => b.toString(16).padStart(2, '0')).join(' ').padEnd(47);
+    const numbers = row
+      .map((b) => b.toString(16).padStart(2, '0'))
+      .join(' ')
+      .padEnd(47);
     const letters = row.map((b) => (b >= 32 && b < 127 ? String.fromCharCode(b) : '·')).join('');
     rows.push(`${at.toString(16).padStart(6, '0')}  ${numbers}  ${letters}`);
   }
@@ -97,14 +103,21 @@ export function hex(data, rowsMax = 256) {
 function indented(json) {
   let depth = 0;
   // The limit keeps the output of absurdly nested data from growing quadratically.
-  const newLine = (change) => `\n${'  '.repeat(Math.min(INDENT_LEVELS_MAX, depth += change))}`;
+  const newLine = (change) => `\n${'  '.repeat(Math.min(INDENT_LEVELS_MAX, (depth += change)))}`;
   return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|[{[]\s*[}\]]|[{}[\],:]|\s+/g, (token) => {
     switch (token) {
-      case '{': case '[': return token + newLine(1);
-      case '}': case ']': return newLine(-1) + token;
-      case ',': return token + newLine(0);
-      case ':': return ': ';
-      default: return token.startsWith('"') ? token : token.replace(/\s/g, '');
+      case '{':
+      case '[':
+        return token + newLine(1);
+      case '}':
+      case ']':
+        return newLine(-1) + token;
+      case ',':
+        return token + newLine(0);
+      case ':':
+        return ': ';
+      default:
+        return token.startsWith('"') ? token : token.replace(/\s/g, '');
     }
   });
 }

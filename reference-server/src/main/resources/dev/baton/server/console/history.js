@@ -1,37 +1,49 @@
-/** Shows the changes to a znode that are still in the server's log, and the commands that restore earlier versions. */
+/** Shows the changes to a znode that are still in the server's log, and commands that restore earlier versions. */
 
-import { CommandError, read, readIfPossible } from './api.js';
+import { CommandError } from './api.js';
 import { Command, html, when } from './components.js';
-import { difference, showDifference } from './diff.js';
+import { Difference, difference } from './diff.js';
 import { counted, decoded, formsOf, word } from './format.js';
+import { treeLink } from './znodes.js';
 
 const LINES_SHOWN = 40;
-const VERBS = { create: 'Created', setData: 'Data changed', setAcl: 'ACL changed', delete: 'Deleted', closeSession: 'Deleted when its session closed' };
-
-let last = null;
+const VERBS = {
+  create: 'Created',
+  setData: 'Data changed',
+  setAcl: 'ACL changed',
+  delete: 'Deleted',
+  closeSession: 'Deleted when its session closed',
+};
 
 /**
- * Loads a znode's history. It is reloaded only after the znode has changed, because the server has to search its log files.
+ * Loads a znode's history. It is reloaded only after the znode has changed, because the server has to search its log
+ * files.
  * @param znode the response to the `znode` command, or just the path if the znode does not exist
+ * @param last the history that was loaded last, or null
  */
-export async function loadHistory(znode) {
+export async function loadHistory(api, znode, last) {
   const key = [znode.path, znode.modified_zxid, znode.acl_version, znode.created_zxid].join(' ');
-  if (last?.key !== key) {
-    try {
-      const [history, sessions] = await Promise.all([read('history', { path: znode.path }), readIfPossible('sessions')]);
-      const clients = new Map((sessions?.sessions ?? []).map((session) => [session.session_id, session.client]));
-      const versions = versionsOf(history, clients);
-      // The member's log can lag slightly behind its memory. Cache the history only once it includes the latest change.
-      const complete = znode.modified_zxid ? versions.some((version) => version.zxid === znode.modified_zxid) : !versions[0]?.exists;
-      last = { ...history, versions, key: complete ? key : null };
-    } catch (error) {
-      if (!(error instanceof CommandError) || error.status === 0) {
-        throw error;
-      }
-      return { problem: error.message };
-    }
+  if (last?.key === key) {
+    return last;
   }
-  return last;
+  try {
+    const [history, sessions] = await Promise.all([
+      api.read('history', { path: znode.path }),
+      api.readIfPossible('sessions'),
+    ]);
+    const clients = new Map((sessions?.sessions ?? []).map((session) => [session.session_id, session.client]));
+    const versions = versionsOf(history, clients);
+    // The member's log can lag slightly behind its memory. Cache the history only once it includes the latest change.
+    const complete = znode.modified_zxid
+      ? versions.some((version) => version.zxid === znode.modified_zxid)
+      : !versions[0]?.exists;
+    return { ...history, versions, key: complete ? key : null };
+  } catch (error) {
+    if (!(error instanceof CommandError) || error.status === 0) {
+      throw error;
+    }
+    return { problem: error.message };
+  }
 }
 
 /**
@@ -48,7 +60,7 @@ function versionsOf({ before, before_zxid: at, changes }, clients) {
       ...change,
       at: change.zxid,
       exists,
-      data: writes ? decoded(change.data) : exists ? previous?.data ?? null : null,
+      data: writes ? decoded(change.data) : exists ? (previous?.data ?? null) : null,
       previous: previous?.data ?? null,
       client: clients.get(change.session_id),
     });
@@ -60,42 +72,48 @@ function versionsOf({ before, before_zxid: at, changes }, clients) {
  * Shows a history below its znode.
  * @param chosen zxid of the change selected in the URL, or an empty string
  */
-export function showHistory(history, znode, chosen) {
+export function History({ history, path, chosen }) {
   if (history.problem) {
     return html`
       <h2>History</h2>
       <p>${history.problem}</p>
       <p class="quiet">On a member's machine, this command reads the history from its files:</p>
-      <${Command} text="baton log blame ${word(znode.path)} --from /var/lib/zookeeper" />`;
+      <${Command} text="baton log blame ${word(path)} --from /var/lib/zookeeper" />`;
   }
   const { versions, older_changes: older } = history;
+  const item = (version, i) => html`
+    <li aria-current=${version.zxid === chosen ? 'true' : null}>
+      <${Origin} version=${version} path=${path} />
+      <div>
+        <div><${Content} version=${version} /></div>
+        ${i > 0 && version.exists && html`<${Restore} version=${version} path=${path} history=${history} />`}
+      </div>
+    </li>`;
   return html`
     <h2>History</h2>
     ${versions.length === 0 && html`<p>This member's log contains no changes to this znode.</p>`}
-    <ol class="history">${versions.map((version, i) => html`
-      <li aria-current=${version.zxid === chosen ? 'true' : null}>
-        <div>
-          <div>
-            ${VERBS[version.operation] ?? 'Earlier state'}
-            ${version.time > 0 && html`<div>${when(version.time)}</div>`}
-            <div><a href="#/tree?path=${encodeURIComponent(znode.path)}&history=${version.zxid}">${version.zxid}</a></div>
-          </div>
-          <div class="quiet">${author(version)}</div>
-        </div>
-        <div>
-          <div>${content(version)}</div>
-          ${i > 0 && version.exists && html`
-            <details>
-              <summary>Restore this version</summary>
-              <p class="quiet">Run this on a member's machine. It restores the data and the ACL.</p>
-              <${Command} text="baton undo ${word(znode.path)} --at ${version.at} --no-children ${from(history)}" />
-            </details>`}
-        </div>
-      </li>`)}
-    </ol>
+    <ol class="history">${versions.map(item)}</ol>
     ${older > 0 && html`<p class="quiet">${counted(older, 'older change')} not shown.</p>`}
-    <${Command} text="baton log blame ${word(znode.path)} ${from(history)}" />`;
+    <${Command} text="baton log blame ${word(path)} ${from(history)}" />`;
 }
+
+/** Shows how, when and by whom a version was made. */
+const Origin = ({ version, path }) => html`
+  <div>
+    <div>
+      ${VERBS[version.operation] ?? 'Earlier state'}
+      ${version.time > 0 && html`<div>${when(version.time)}</div>`}
+      <div><a href="${treeLink(path)}&history=${version.zxid}">${version.zxid}</a></div>
+    </div>
+    <div class="quiet">${author(version)}</div>
+  </div>`;
+
+const Restore = ({ version, path, history }) => html`
+  <details>
+    <summary>Restore this version</summary>
+    <p class="quiet">Run this on a member's machine. It restores the data and the ACL.</p>
+    <${Command} text="baton undo ${word(path)} --at ${version.at} --no-children ${from(history)}" />
+  </details>`;
 
 /** Returns the options that point to this member's files. */
 const from = ({ data_dir: data, data_log_dir: logs }) =>
@@ -112,7 +130,7 @@ function author({ session_id: session, client, operation }) {
 }
 
 /** Shows the diff against the previous version, or the full data of the first version. */
-function content({ operation, data, previous, exists }) {
+function Content({ version: { operation, data, previous, exists } }) {
   if (!exists || operation === 'setAcl') {
     return null;
   }
@@ -123,10 +141,12 @@ function content({ operation, data, previous, exists }) {
   if (rows.every((row) => row.kind === 'gap')) {
     // The diff compares formatted data, which hides the whitespace of JSON and the end of a long hex dump.
     const same = data?.length === previous?.length && data?.every((byte, i) => byte === previous[i]);
-    const note = same ? 'Data unchanged.' : 'The data differs only in whitespace, or beyond the part that the console shows.';
+    const note = same
+      ? 'Data unchanged.'
+      : 'The data differs only in whitespace, or beyond the part that the console shows.';
     return html`<span class="quiet">${data?.length ? note : 'No data.'}</span>`;
   }
-  return showDifference(rows, LINES_SHOWN);
+  return html`<${Difference} rows=${rows} rowsMax=${LINES_SHOWN} />`;
 }
 
 const readable = (data) => (data?.length ? Object.values(formsOf(data))[0]() : '');

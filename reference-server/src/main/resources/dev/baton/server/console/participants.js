@@ -1,6 +1,9 @@
 /** Interprets queues of ephemeral sequential znodes as locks and elections. This file has no access to the page. */
 
-/** The label before the sequence number shows the recipe. Other sequential znodes, such as those of a work queue, have none. */
+/**
+ * The label before the sequence number shows the recipe. Other sequential znodes, such as those of a work queue, have
+ * none.
+ */
 const KINDS = [
   [/(__READ__|__rlock__|__WRIT__)-?\d+$/, 'read-write lock'],
   [/((^|-)lock-|__lock__)-?\d+$/, 'lock'],
@@ -10,7 +13,10 @@ const KINDS = [
 const READER = /__READ__|__rlock__/;
 const OWNER_MARK = 'baton-owner/1 ';
 
-/** Returns the kind of lock that these znodes belong to, if any. kazoo names a writer's znode like a plain lock's, so only a reader reveals a read-write lock. */
+/**
+ * Returns the kind of lock that these znodes belong to, if any. kazoo names a writer's znode like a plain lock's, so
+ * only a reader reveals a read-write lock.
+ */
 export const kindOf = (names) => KINDS.find(([pattern]) => names.some((name) => pattern.test(name)))?.[1];
 
 /** Parses the owner information that a client has stored in its znode. */
@@ -21,10 +27,15 @@ export function ownerOf(data) {
   if (!data.startsWith(OWNER_MARK)) {
     return { note: data };
   }
-  return Object.fromEntries(data.slice(OWNER_MARK.length).split(' ').map((field) => {
-    const equals = field.indexOf('=');
-    return [field.slice(0, equals), unescaped(field.slice(equals + 1))];
-  }));
+  return Object.fromEntries(
+    data
+      .slice(OWNER_MARK.length)
+      .split(' ')
+      .map((field) => {
+        const equals = field.indexOf('=');
+        return [field.slice(0, equals), unescaped(field.slice(equals + 1))];
+      }),
+  );
 }
 
 function unescaped(text) {
@@ -37,11 +48,11 @@ function unescaped(text) {
  * @param childrenZxid the last change to the queue, if the server reports it
  */
 export const heldSince = (holder, childrenZxid) =>
-  (holder.name.endsWith('0000000000') || holder.fencing_token === childrenZxid ? holder.created : null);
+  holder.name.endsWith('0000000000') || holder.fencing_token === childrenZxid ? holder.created : null;
 
 /**
- * Returns how many participants hold the lock: the first one, or all readers before the first writer. A writer that also
- * reads has two znodes with the same number.
+ * Returns how many participants hold the lock: the first one, or all readers before the first writer. A writer that
+ * also reads has two znodes with the same number.
  */
 function holderCount(names) {
   const writer = names.findIndex((name) => !READER.test(name));
@@ -52,7 +63,8 @@ function holderCount(names) {
 /** Returns a semaphore's permits without those that its first waiter may only have requested, as LockInspector does. */
 function granted(permits, first) {
   return permits.filter((permit, i) => {
-    const mayBeRequested = permit.session_id === first?.session_id && BigInt(permit.fencing_token) > BigInt(first.fencing_token);
+    const mayBeRequested =
+      permit.session_id === first?.session_id && BigInt(permit.fencing_token) > BigInt(first.fencing_token);
     const isOfSameOwner = first?.owner.thread !== undefined && permit.data === first.data;
     return !mayBeRequested || (i < permits.length - 1 && (i === 0 || !isOfSameOwner));
   });

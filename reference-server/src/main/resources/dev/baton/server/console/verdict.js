@@ -3,7 +3,11 @@
  * the console draws no conclusions of its own. This file has no access to the page, so tests can run it alone.
  */
 
-const NO_VERDICT = { level: 'unknown', sentence: 'The health of the ensemble is unknown.', detail: 'The server did not report it.' };
+const NO_VERDICT = {
+  level: 'unknown',
+  sentence: 'The health of the ensemble is unknown.',
+  detail: 'The server did not report it.',
+};
 
 /**
  * Returns what an operator should know, the most important finding first. There is always at least one.
@@ -12,6 +16,8 @@ const NO_VERDICT = { level: 'unknown', sentence: 'The health of the ensemble is 
  *   same as `severity`, except that it distinguishes 'unknown' from 'warning'
  */
 export function findings({ health }) {
-  return (health?.findings ?? [NO_VERDICT])
-    .map((finding) => ({ ...finding, severity: finding.level === 'unknown' ? 'warning' : finding.level }));
+  return (health?.findings ?? [NO_VERDICT]).map((finding) => ({
+    ...finding,
+    severity: finding.level === 'unknown' ? 'warning' : finding.level,
+  }));
 }

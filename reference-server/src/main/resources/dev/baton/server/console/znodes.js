@@ -1,6 +1,6 @@
 /** Loads the expanded parts of the data tree, and searches the tree. This file has no access to the page. */
 
-import { CommandError, read } from './api.js';
+import { CommandError } from './api.js';
 
 /** The most children of one znode that the browser loads. */
 const CHILDREN_MAX = 200_000;
@@ -13,7 +13,7 @@ const EXCERPT = 10;
 const CHEAP_LIST_MAX = 200;
 const RELOAD_MILLIS_PER_CHILD = 3;
 
-/** One round of a search stops at the first of these limits, so that a large tree does not put much load on the server. */
+/** One round of a search stops at the first of these limits, so that a large tree puts little load on the server. */
 const SEARCH_LISTS_MAX = 200;
 const SEARCH_NAMES_MAX = 100_000;
 const SEARCH_CONCURRENCY = 4;
@@ -22,7 +22,13 @@ export const MATCHES_MAX = 100;
 /** Sorts order-2 before order-10. */
 const COLLATOR = new Intl.Collator('en', { numeric: true });
 
+/** `children` is null until they are loaded, and `start` is the first child of an excerpt. */
+const NEW_BRANCH = { children: null, start: 0, showAll: false };
+
 export const childPath = (parent, name) => (parent === '/' ? `/${name}` : `${parent}/${name}`);
+
+/** Returns the URL of the tree page with a znode selected. */
+export const treeLink = (path) => `#/tree?path=${encodeURIComponent(path)}`;
 
 /** Returns the paths from the root down to a path, inclusive. */
 export function lineage(path) {
@@ -34,84 +40,93 @@ export function lineage(path) {
 const mayHaveChildren = (child) => child.child_count !== 0;
 
 /** Returns a znode's children in no particular order, and how many more exceed the limit. */
-async function listChildren(path) {
+async function listChildren(api, path) {
   // The server sends a long list in pages. They can overlap if the list changes in between.
   const children = new Map();
   let zxid;
   let skip = 0;
   let page;
   do {
-    page = await read('znode', { path, skip, data: false });
+    page = await api.read('znode', { path, skip, data: false });
     zxid ??= page.children_zxid;
-    page.children.forEach((child) => children.set(child.name, child));
+    for (const child of page.children) {
+      children.set(child.name, child);
+    }
     skip += page.children.length;
   } while (page.children_left > 0 && skip < CHILDREN_MAX);
   return { children: [...children.values()], omitted: page.children_left, zxid };
 }
 
-/** The znodes that the operator has expanded, with their children. */
+/**
+ * The znodes that the operator has expanded, with their children. Immutable. The operator can go on while children are
+ * loading, so the methods that load them return a function that applies the result to the latest model.
+ */
 export class TreeModel {
-  /** By path. `children` is null until they are loaded, and `start` is the first child of an excerpt. */
-  branches = new Map();
+  /** @param branches the expanded znodes by path */
+  constructor(branches = new Map()) {
+    this.branches = branches;
+  }
+
+  isExpanded(path) {
+    return this.branches.has(path);
+  }
 
   expand(path) {
-    if (!this.branches.has(path)) {
-      this.branches.set(path, { children: null, start: 0, showAll: false });
-    }
+    return this.isExpanded(path) ? this : new TreeModel(new Map(this.branches).set(path, NEW_BRANCH));
   }
 
   /** Also forgets everything below, which bounds the memory by what is expanded. */
   collapse(path) {
     const prefix = childPath(path, '');
-    [...this.branches.keys()].filter((other) => other === path || other.startsWith(prefix)).forEach((other) => this.branches.delete(other));
+    return new TreeModel(new Map([...this.branches].filter(([other]) => other !== path && !other.startsWith(prefix))));
   }
 
   showAll(path) {
-    this.branches.get(path).showAll = true;
+    return this.withBranch(path, { showAll: true });
+  }
+
+  /** Replaces some fields of a branch, unless it has been collapsed. */
+  withBranch(path, fields) {
+    const branch = this.branches.get(path);
+    return branch ? new TreeModel(new Map(this.branches).set(path, { ...branch, ...fields })) : this;
   }
 
   /** Expands a znode and its ancestors, and moves their excerpts so that it is visible. */
-  async reveal(path) {
+  async reveal(api, path) {
     const paths = lineage(path);
-    paths.forEach((one) => this.expand(one));
-    await Promise.all(paths.map(async (parent, i) => {
-      const branch = this.branches.get(parent);
-      const position = () => branch.children?.findIndex((child) => childPath(parent, child.name) === paths[i + 1]) ?? -1;
-      if (position() < 0) {
-        await this.refresh(parent, { eagerly: true });
-      }
-      const at = position();
-      if (at >= 0 && (at < branch.start || at >= branch.start + EXCERPT)) {
-        branch.start = Math.max(0, at - EXCERPT / 2);
-      }
-    }));
+    const branchOf = (one) => this.branches.get(one) ?? NEW_BRANCH;
+    const fields = await Promise.all(paths.map((one, i) => revealChild(api, one, branchOf(one), paths[i + 1])));
+    return (latest) => {
+      const collapsedMeanwhile = paths.findIndex((one) => this.isExpanded(one) && !latest.isExpanded(one));
+      const wanted = collapsedMeanwhile < 0 ? paths : paths.slice(0, collapsedMeanwhile);
+      return wanted.reduce((tree, one, i) => tree.expand(one).withBranch(one, fields[i]), latest);
+    };
   }
 
-  /** Reloads the children of an expanded znode. A failure is recorded in the branch, and shown in place of the children. */
-  async refresh(path, { eagerly = false } = {}) {
-    const branch = this.branches.get(path);
-    try {
-      if (branch && await isOutdated(path, branch, eagerly)) {
-        const list = await listChildren(path);
-        list.children.sort((a, b) => COLLATOR.compare(a.name, b.name));
-        Object.assign(branch, list, { error: null, loadedAt: Date.now() });
-      }
-    } catch (error) {
-      if (!(error instanceof CommandError)) {
-        throw error;
-      }
-      Object.assign(branch, { children: [], omitted: 0, error });
-    }
+  /** Reloads the children of expanded znodes. */
+  async refresh(api, paths) {
+    const fields = await Promise.all(paths.map((path) => reloadBranch(api, path, this.branches.get(path))));
+    return (latest) => paths.reduce((tree, path, i) => tree.withBranch(path, fields[i]), latest);
   }
 
-  /** Returns the visible rows from top to bottom. Besides znodes, there are rows for the rest of an excerpt, and notes. */
+  /** Returns the visible rows from top to bottom: znodes, notes, and rows that stand for the rest of an excerpt. */
   rows() {
     const rows = [];
     const add = (path, child, place) => {
       const branch = this.branches.get(path);
       const count = branch?.children && !branch.error ? branch.children.length + branch.omitted : child.child_count;
       const expandable = mayHaveChildren({ child_count: count }) || Boolean(branch?.error?.denied);
-      rows.push({ kind: 'znode', key: path, path, name: child.name, ephemeral: child.ephemeral, count, expandable, expanded: expandable && Boolean(branch), ...place });
+      rows.push({
+        kind: 'znode',
+        key: path,
+        path,
+        name: child.name,
+        ephemeral: child.ephemeral,
+        count,
+        expandable,
+        expanded: expandable && Boolean(branch),
+        ...place,
+      });
       if (!branch || !expandable) {
         return;
       }
@@ -140,12 +155,38 @@ export class TreeModel {
   }
 }
 
-async function isOutdated(path, { children, loadedAt, zxid }, eagerly) {
+/** Returns the fields of a branch that must change for one of its children to be visible. */
+async function revealChild(api, path, branch, wanted) {
+  const positionIn = ({ children }) => children?.findIndex((child) => childPath(path, child.name) === wanted) ?? -1;
+  const fields = positionIn(branch) < 0 ? await reloadBranch(api, path, branch, { eagerly: true }) : {};
+  const at = positionIn({ ...branch, ...fields });
+  const isOutsideExcerpt = at >= 0 && (at < branch.start || at >= branch.start + EXCERPT);
+  return isOutsideExcerpt ? { ...fields, start: Math.max(0, at - EXCERPT / 2) } : fields;
+}
+
+/** Returns the fields of a branch that have changed. A failure is one of them, and is shown instead of the children. */
+async function reloadBranch(api, path, branch, { eagerly = false } = {}) {
+  try {
+    if (!(await isOutdated(api, path, branch, eagerly))) {
+      return {};
+    }
+    const list = await listChildren(api, path);
+    list.children.sort((a, b) => COLLATOR.compare(a.name, b.name));
+    return { ...list, error: null, loadedAt: Date.now() };
+  } catch (error) {
+    if (!(error instanceof CommandError)) {
+      throw error;
+    }
+    return { children: [], omitted: 0, error };
+  }
+}
+
+async function isOutdated(api, path, { children, loadedAt, zxid }, eagerly) {
   if (!children || children.length <= CHEAP_LIST_MAX) {
     return true;
   }
   const due = eagerly || Date.now() - loadedAt > children.length * RELOAD_MILLIS_PER_CHILD;
-  return due && (await read('znode', { path, children: false, data: false })).children_zxid !== zxid;
+  return due && (await api.read('znode', { path, children: false, data: false })).children_zxid !== zxid;
 }
 
 /** A breadth-first search for znodes whose names contain a text, ignoring case. It runs in bounded rounds. */
@@ -159,10 +200,9 @@ export class Search {
   /** How many children were skipped because their list exceeds the limit. */
   omitted = 0;
 
-  /** How many subtrees were skipped because the server rejects the request, for example for a path that is too long. */
+  /** How many subtrees were skipped because the server rejects the request, for example for too long a path. */
   rejected = 0;
   running = false;
-  canceled = false;
 
   /** Why the last round stopped early, or null. */
   error = null;
@@ -174,28 +214,41 @@ export class Search {
   }
 
   get complete() {
-    return !this.running && this.queue.length === 0 && this.denied.length === 0 && this.omitted === 0 && this.rejected === 0;
+    return (
+      !this.running && this.queue.length === 0 && this.denied.length === 0 && this.omitted === 0 && this.rejected === 0
+    );
   }
 
-  /** Runs one round, and calls `progress` after each step. The next round continues where this one stopped. */
-  async run(progress) {
-    const namesMax = this.examined + SEARCH_NAMES_MAX;
-    Object.assign(this, { running: true, error: null });
-    for (let lists = 0; lists < SEARCH_LISTS_MAX && this.examined < namesMax; lists += SEARCH_CONCURRENCY) {
-      if (this.queue.length === 0 || this.matches.length > MATCHES_MAX || this.canceled || this.error) {
+  /**
+   * Runs one round on a copy of this search, which therefore never changes.
+   * @param progress called with the search as it is after each step. The last one can run the next round
+   * @param signal an AbortSignal that stops the round and its calls to `progress`
+   */
+  async run(api, progress, signal) {
+    const search = this.copy({ running: true, error: null });
+    const namesMax = search.examined + SEARCH_NAMES_MAX;
+    for (let lists = 0; lists < SEARCH_LISTS_MAX && search.examined < namesMax; lists += SEARCH_CONCURRENCY) {
+      if (search.queue.length === 0 || search.matches.length > MATCHES_MAX || search.error) {
         break;
       }
-      progress();
-      await Promise.all(this.queue.splice(0, SEARCH_CONCURRENCY).map((path) => this.visit(path)));
+      progress(search.copy());
+      await Promise.all(search.queue.splice(0, SEARCH_CONCURRENCY).map((path) => search.visit(api, path)));
+      if (signal.aborted) {
+        return;
+      }
     }
-    this.matches.sort(COLLATOR.compare);
-    this.running = false;
-    progress();
+    search.matches.sort(COLLATOR.compare);
+    progress(search.copy({ running: false }));
   }
 
-  async visit(path) {
+  copy(fields) {
+    const lists = { matches: [...this.matches], denied: [...this.denied], queue: [...this.queue] };
+    return Object.assign(new Search(this.text, this.root), this, lists, fields);
+  }
+
+  async visit(api, path) {
     try {
-      const { children, omitted } = await listChildren(path);
+      const { children, omitted } = await listChildren(api, path);
       const wanted = this.text.toLowerCase();
       for (const child of children) {
         if (child.name.toLowerCase().includes(wanted)) {
@@ -212,7 +265,9 @@ export class Search {
         this.denied.push(path);
       } else if (error.status === 400) {
         this.rejected++; // A retry would fail again, and the search would never get past this znode.
-      } else if (error.status !== 404) { // A znode that was deleted in the meantime hides nothing.
+      } else if (error.status === 404) {
+        // A znode that was deleted in the meantime hides nothing.
+      } else {
         this.queue.unshift(path);
         this.error = error;
       }

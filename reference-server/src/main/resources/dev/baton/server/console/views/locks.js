@@ -1,62 +1,89 @@
 /** Shows the holders and waiters of all locks and elections. */
 
-import { read } from '../api.js';
 import { Command, Filter, Table, breakable, html, when } from '../components.js';
-import { supports } from '../ensemble.js';
+import { ChangeButton } from '../confirmation.js';
 import { counted, decoded, duration, number, text, time, word } from '../format.js';
-import { confirmChange } from '../identity.js';
-import { Queue } from '../pictures/queue.js';
+import { usePage } from '../pages.js';
 import { heldSince, locksOf, ownerOf } from '../participants.js';
+import { Queue } from '../pictures/queue.js';
+import { childPath, treeLink } from '../znodes.js';
 
-let filter = '';
+export const initialState = () => ({ filter: '' });
 
-export async function load() {
-  const { locks, participants_left: left } = await read('locks');
+export async function load({ api }) {
+  const { locks, participants_left: left } = await api.read('locks');
   const queues = locks.map(({ path, participants, children_zxid: childrenZxid }) => ({
     path,
     participants: participants.map((one) => {
       const data = decoded(one.data);
       const owner = ownerOf(data && text(data));
-      return { ...one, path: path === '/' ? `/${one.name}` : `${path}/${one.name}`, owner, held: heldSince(one, childrenZxid) };
+      return { ...one, path: childPath(path, one.name), owner, held: heldSince(one, childrenZxid) };
     }),
   }));
   return { locks: locksOf(queues), left };
 }
 
-/** The URL selects the lock whose queue is expanded. */
-export function View({ locks, left, parameters, reload, redraw }) {
-  const shown = locks.filter((lock) =>
-    JSON.stringify([lock.path, ...[...lock.holders, ...lock.waiters].map((one) => one.owner)]).includes(filter));
+export function View({ locks, left }) {
+  const { state, update } = usePage();
+  const shown = locks.filter((lock) => searchText(lock).includes(state.filter));
   const waiting = locks.reduce((sum, lock) => sum + lock.waiters.length, 0);
-  const isOpen = (lock) => lock.path === parameters.path;
-  const path = (lock) => html`
-    <a class="opens" data-match aria-expanded=${String(isOpen(lock))} href=${isOpen(lock) ? '#/locks' : `#/locks?path=${encodeURIComponent(lock.path)}`}>
-      ${breakable(lock.path)}
-    </a>`;
-  const queue = (lock) => html`
-    <${Queue} lock=${lock} who=${who} />
-    ${!supports('release_lock') && html`<p class="quiet">To remove a holder that hangs:</p><${Command} text=${releaseCommand(lock)} />`}
-    <p><a href="#/tree?path=${encodeURIComponent(lock.path)}">Show in the tree</a></p>`;
+  const empty = locks.length === 0 && !left ? 'No locks are held, and no elections are running.' : 'No locks match.';
   return html`
     <h1>Locks and leaders</h1>
     <p class="quiet">${counted(locks.length, 'lock')} held, ${counted(waiting, 'waiting client')}.</p>
-    ${left > 0 && html`<p class="notice warning">This list is incomplete: it omits ${counted(left, 'participant')} that you do not have permission to read, or that exceed the size limit. <code>baton locks PATH</code> shows all locks below a path.</p>`}
-    <${Filter} hint="Filter by path, host or thread" value=${filter} changed=${(value) => { filter = value; redraw(); }} />
-    <${Table} rows=${shown} empty=${locks.length === 0 && !left ? 'No locks are held, and no elections are running.' : 'No locks match.'}
-      row=${(lock) => ({ key: lock.path, class: isOpen(lock) ? 'chosen' : null })} below=${(lock) => isOpen(lock) && queue(lock)}
-      columns=${[
-        { title: 'Path', wide: true, cell: path, sort: (lock) => lock.path },
-        { title: 'Kind', cell: (lock) => lock.kind, sort: (lock) => lock.kind },
-        { title: 'Holder', wide: true, cell: (lock) => lock.holders.map((one) => html`<div>${who(one)}</div>`) },
-        { title: 'Time', cell: (lock) => since(lock.holders[0]), sort: (lock) => lock.holders[0].created },
-        { title: 'Waiting', number: true, cell: (lock) => number(lock.waiters.length), sort: (lock) => lock.waiters.length },
-        supports('release_lock') && { title: '', number: true, cell: (lock) => html`<button type="button" onClick=${() => release(lock, reload)}>Release…</button>` },
-      ]} />`;
+    ${left > 0 && html`<${Incomplete} left=${left} />`}
+    <${Filter} hint="Filter by path, host or thread" value=${state.filter} changed=${(filter) => update({ filter })} />
+    <${LockTable} locks=${shown} empty=${empty} />`;
 }
 
-const since = (holder) => (holder.held === null
-  ? html`<span title="It may have waited for most of this time.">Queued since</span> ${when(holder.created)}`
-  : `Held for ${duration(Math.max(0, Date.now() - holder.held))}`);
+const searchText = ({ path, holders, waiters }) =>
+  JSON.stringify([path, ...[...holders, ...waiters].map((one) => one.owner)]);
+
+const Incomplete = ({ left }) => html`
+  <p class="notice warning">
+    This list is incomplete: it omits ${counted(left, 'participant')} that you do not have permission to read,${' '}
+    or that exceed the size limit. <code>baton locks PATH</code> shows all locks below a path.
+  </p>`;
+
+/** The URL selects the lock whose queue is expanded. */
+function LockTable({ locks, empty }) {
+  const { ensemble, parameters } = usePage();
+  const canRelease = ensemble.supports('release_lock');
+  const isOpen = (lock) => lock.path === parameters.path;
+  const link = (lock) => html`
+    <a class="opens" data-match aria-expanded=${String(isOpen(lock))}
+        href=${isOpen(lock) ? '#/locks' : `#/locks?path=${encodeURIComponent(lock.path)}`}>
+      ${breakable(lock.path)}
+    </a>`;
+  const button = (lock) => html`<${ChangeButton} question=${() => release(lock)}>Release…<//>`;
+  const columns = [
+    { title: 'Path', wide: true, cell: link, sort: (lock) => lock.path },
+    { title: 'Kind', cell: (lock) => lock.kind, sort: (lock) => lock.kind },
+    { title: 'Holder', wide: true, cell: (lock) => lock.holders.map((one) => html`<div>${who(one)}</div>`) },
+    { title: 'Time', cell: (lock) => since(lock.holders[0]), sort: (lock) => lock.holders[0].created },
+    {
+      title: 'Waiting',
+      number: true,
+      cell: (lock) => number(lock.waiters.length),
+      sort: (lock) => lock.waiters.length,
+    },
+    canRelease && { title: '', number: true, cell: button },
+  ];
+  return html`
+    <${Table} rows=${locks} columns=${columns} empty=${empty}
+      row=${(lock) => ({ key: lock.path, class: isOpen(lock) ? 'chosen' : null })}
+      below=${(lock) => isOpen(lock) && html`<${Details} lock=${lock} canRelease=${canRelease} />`} />`;
+}
+
+const Details = ({ lock, canRelease }) => html`
+  <${Queue} lock=${lock} who=${who} />
+  ${!canRelease && html`<p class="quiet">To remove a holder that hangs:</p><${Command} text=${releaseCommand(lock)} />`}
+  <p><a href=${treeLink(lock.path)}>Show in the tree</a></p>`;
+
+const since = (holder) =>
+  holder.held === null
+    ? html`<span title="It may have waited for most of this time.">Queued since</span> ${when(holder.created)}`
+    : `Held for ${duration(Math.max(0, Date.now() - holder.held))}`;
 
 function who(one) {
   const { service, instance, host, pid, thread, note } = one.owner;
@@ -66,24 +93,28 @@ function who(one) {
 }
 
 /** `baton locks` does not recognize elections. */
-const releaseCommand = ({ path, kind, holders }) => (kind === 'election' ? `baton delete ${word(holders[0].path)}`
-  : `baton locks --release ${word(kind === 'semaphore' ? path.replace(/(.)\/leases$/, '$1') : path)}`);
+const releaseCommand = ({ path, kind, holders }) =>
+  kind === 'election'
+    ? `baton delete ${word(holders[0].path)}`
+    : `baton locks --release ${word(kind === 'semaphore' ? path.replace(/(.)\/leases$/, '$1') : path)}`;
 
-function release({ path, kind, holders, waiters }, done) {
-  confirmChange({
+function release({ path, kind, holders, waiters }) {
+  const holder = (one) => html`
+    <div>${who(one)}, ${one.held === null ? 'queued' : 'holding'} since ${time(one.created)}</div>`;
+  return {
     title: `Release ${path}?`,
     facts: [
-      [holders.length === 1 ? 'Holder' : 'Holders', holders.map((one) => html`<div>${who(one)}, ${one.held === null ? 'queued' : 'holding'} since ${time(one.created)}</div>`)],
+      [holders.length === 1 ? 'Holder' : 'Holders', holders.map(holder)],
       ['Next', waiters.length > 0 ? who(waiters[0]) : 'No clients are waiting.'],
     ],
-    consequences: `The holder loses the ${kind}, and the next client acquires it immediately. The old holder may still be running:`
-      + ' only resources that check the fencing token are protected from it.',
+    consequences:
+      `The holder loses the ${kind}, and the next client acquires it immediately.` +
+      ' The old holder may still be running: only resources that check the fencing token are protected from it.',
     shell: releaseCommand({ path, kind, holders }),
     command: {
       name: 'release_lock',
       parameters: { path, holders: holders.map((one) => one.fencing_token).join(',') },
       report: ({ released }) => (released === 0 ? 'The holder had already released it.' : ''),
     },
-    done,
-  });
+  };
 }

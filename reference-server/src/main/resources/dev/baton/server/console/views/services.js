@@ -2,8 +2,10 @@
 
 import { Page, badge, matching, noneOf, readBelow } from '../applications.js';
 import { Table, html, when } from '../components.js';
+import { ChangeButton } from '../confirmation.js';
 import { counted, number } from '../format.js';
-import { confirmChange } from '../identity.js';
+import { usePage } from '../pages.js';
+import { treeLink } from '../znodes.js';
 
 /** Each refresh reads every instance. */
 export const reloadMillis = 5000;
@@ -14,65 +16,89 @@ const STATUSES = {
   DRAINING: ['Draining', 'warning'],
   OUT_OF_SERVICE: ['Out of service', 'error'],
 };
-const filter = { text: '' };
 
-export const load = async (parameters) => ({ answer: await readBelow('services', parameters) });
+export const initialState = () => ({ filter: '' });
+
+export const load = async ({ api, parameters }) => ({ answer: await readBelow(api, 'services', parameters) });
 
 const upOf = (service) => service.instances.filter((instance) => instance.status === 'UP');
 
 function addressOf({ address, port, sslPort }) {
-  const host = address?.includes(':') && !address.startsWith('[') ? `[${address}]` : address ?? '';
+  const host = address?.includes(':') && !address.startsWith('[') ? `[${address}]` : (address ?? '');
   return sslPort ? `${host}:${sslPort} (TLS)` : port ? `${host}:${port}` : host;
 }
 
 function servicesOf({ instances = [], vacant = [] }) {
   const byName = new Map(vacant.map((name) => [name, []]));
-  instances.forEach((instance) => byName.set(instance.name, [...byName.get(instance.name) ?? [], instance]));
+  for (const instance of instances) {
+    byName.set(instance.name, [...(byName.get(instance.name) ?? []), instance]);
+  }
   return [...byName.keys()].sort().map((name) => ({ name, instances: byName.get(name) }));
 }
 
-export function View(page) {
-  const services = servicesOf(page.answer);
+export function View({ answer }) {
+  const { filter } = usePage().state;
+  const services = servicesOf(answer);
   const down = services.filter((service) => upOf(service).length === 0).length;
+  const totals = `${counted(services.length, 'service')} with ${counted(answer.instances?.length, 'instance')}.`;
+  const summary = down > 0 ? `${totals} ${number(down)} without an instance that is up.` : totals;
   const shown = matching(services, filter, (service) => [service.name, ...service.instances.map(searchText)].join(' '));
   return html`
-    <${Page} ...${page} title="Services" filter=${filter}
-      summary="${counted(services.length, 'service')} with ${counted(page.answer.instances?.length, 'instance')}${down > 0 ? `. ${number(down)} without an instance that is up` : ''}.">
-      ${shown.length === 0 ? html`<p class="quiet">${noneOf('services', services, page.answer)}</p>` : shown.map((service) => section(service, page.reload))}
+    <${Page} title="Services" summary=${summary} answer=${answer}>
+      ${shown.length === 0 && html`<p class="quiet">${noneOf('services', services, answer)}</p>`}
+      ${shown.map((service) => html`<${Service} key=${service.name} service=${service} filter=${filter} />`)}
     <//>`;
 }
 
-const searchText = (instance) => [instance.name, instance.id, addressOf(instance), ...Object.entries(instance.metadata).flat()].join(' ');
+const searchText = (instance) =>
+  [instance.name, instance.id, addressOf(instance), ...Object.entries(instance.metadata).flat()].join(' ');
 
-function section(service, reload) {
+function Service({ service, filter }) {
   const { name, instances } = service;
   const up = upOf(service).length;
-  const action = (instance) => html`
-    <button type="button" onClick=${() => switchInstance(service, instance, reload)}>${instance.status === 'OUT_OF_SERVICE' ? 'Put back…' : 'Take out…'}</button>`;
+  const level = up === 0 ? 'error' : up < instances.length ? 'warning' : 'good';
+  const columns = [
+    { title: 'Instance', wide: true, cell: ({ path, id }) => html`<a data-match href=${treeLink(path)}>${id}</a>` },
+    { title: 'Address', wide: true, cell: addressOf },
+    { title: 'Status', cell: (instance) => badge(...(STATUSES[instance.status] ?? [instance.status, 'warning'])) },
+    { title: 'Registered', cell: ({ registrationTimeUTC: time }) => (Number(time) > 0 ? when(Number(time)) : '–') },
+    { title: 'Metadata', wide: true, cell: (instance) => html`<${Metadata} entries=${instance.metadata} />` },
+    { title: '', number: true, cell: (instance) => html`<${SwitchButton} service=${service} instance=${instance} />` },
+  ];
   return html`
-    <section key=${name} class="service">
-      <h2>${name} ${badge(`${up} of ${instances.length} up`, up === 0 ? 'error' : up < instances.length ? 'warning' : 'good')}</h2>
-      <${Table} rows=${matching(instances, filter, searchText)} row=${(instance) => ({ key: instance.path })} empty="No instances are registered." columns=${[
-        { title: 'Instance', wide: true, cell: (instance) => html`<a data-match href="#/tree?path=${encodeURIComponent(instance.path)}">${instance.id}</a>` },
-        { title: 'Address', wide: true, cell: addressOf },
-        { title: 'Status', cell: (instance) => badge(...STATUSES[instance.status] ?? [instance.status, 'warning']) },
-        { title: 'Registered', cell: (instance) => (Number(instance.registrationTimeUTC) > 0 ? when(Number(instance.registrationTimeUTC)) : '–') },
-        { title: 'Metadata', wide: true, cell: (instance) => Object.entries(instance.metadata).map(([key, value]) => html`<div><span class="quiet">${key}</span> ${value}</div>`) },
-        { title: '', number: true, cell: action },
-      ]} />
+    <section class="service">
+      <h2>${name} ${badge(`${up} of ${instances.length} up`, level)}</h2>
+      <${Table} rows=${matching(instances, filter, searchText)} columns=${columns}
+        row=${(instance) => ({ key: instance.path })} empty="No instances are registered." />
     </section>`;
 }
 
-function switchInstance(service, instance, done) {
+const Metadata = ({ entries }) =>
+  Object.entries(entries).map(([key, value]) => html`<div><span class="quiet">${key}</span> ${value}</div>`);
+
+function SwitchButton({ service, instance }) {
   const back = instance.status === 'OUT_OF_SERVICE';
+  const question = () => switching(service, instance, back);
+  return html`<${ChangeButton} question=${question}>${back ? 'Put back…' : 'Take out…'}<//>`;
+}
+
+function switching(service, instance, back) {
   const others = upOf(service).filter((other) => other !== instance).length;
-  confirmChange({
+  const until = `until you put it back, or until it ${instance.ownedByBaton ? 'restarts' : 'reconnects'}`;
+  return {
     title: back ? 'Put this instance back in service?' : 'Take this instance out of service?',
-    facts: [['Service', service.name], ['Instance', `${instance.id} at ${addressOf(instance)}`], ['Others up', number(others)]],
-    children: !back && others === 0 && html`<p class="notice warning">No other instance is up, so calls to this service will fail.</p>`,
-    consequences: back ? 'Load balancers send it requests again, as soon as it is ready.'
-      : `Load balancers stop sending it requests, and it keeps running. This lasts until you put it back, or until it ${instance.ownedByBaton ? 'restarts' : 'reconnects'}.`,
+    facts: [
+      ['Service', service.name],
+      ['Instance', `${instance.id} at ${addressOf(instance)}`],
+      ['Others up', number(others)],
+    ],
+    children:
+      !back &&
+      others === 0 &&
+      html`<p class="notice warning">No other instance is up, so calls to this service will fail.</p>`,
+    consequences: back
+      ? 'Load balancers send it requests again, as soon as it is ready.'
+      : `Load balancers stop sending it requests, and it keeps running. This lasts ${until}.`,
     command: { name: 'set_in_service', parameters: { path: instance.path, in_service: back } },
-    done,
-  });
+  };
 }

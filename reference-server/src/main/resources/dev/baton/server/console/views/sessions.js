@@ -1,47 +1,57 @@
 /** Shows the client sessions, grouped by host. */
 
-import { read, readIfPossible } from '../api.js';
 import { Filter, Table, html } from '../components.js';
-import { supports } from '../ensemble.js';
+import { ChangeButton } from '../confirmation.js';
 import { ago, counted, millis, number } from '../format.js';
-import { confirmChange } from '../identity.js';
+import { usePage } from '../pages.js';
 
 const ROWS_MAX = 500;
 const MEMBER_TIMEOUT_MILLIS = 5000;
-let filter = '';
 
-export async function load({ host }) {
-  const [own, ensemble] = await Promise.all([read('sessions'), readIfPossible('members')]);
+export const initialState = () => ({ filter: '' });
+
+export async function load({ api }) {
+  const [own, ensemble] = await Promise.all([api.read('sessions'), api.readIfPossible('members')]);
   // Only the member that has a session's connection knows its client, so ask all of them. For Apache ZooKeeper,
   // `baton console` has already done so, and reports the members that are `missing`.
   const others = own.missing ? [] : (ensemble?.members ?? []).filter((member) => member.id !== null);
-  const answers = await Promise.all(others.map(sessionsOfMember));
+  const answers = await Promise.all(others.map((member) => sessionsOfMember(api, member)));
   const byId = new Map();
   for (const session of [own, ...answers].flatMap((answer) => answer?.sessions ?? [])) {
     if (!byId.get(session.session_id)?.client) {
       byId.set(session.session_id, { ...session, host: hostOf(session.client) });
     }
   }
-  const missing = own.missing ?? others.filter((_, i) => !answers[i]).map((member) => `Incomplete: the clients of member ${member.id} could not be listed.`);
-  return { sessions: [...byId.values()], missing, host };
+  const missing =
+    own.missing ??
+    others
+      .filter((_, i) => !answers[i])
+      .map((member) => `Incomplete: the clients of member ${member.id} could not be listed.`);
+  return { sessions: [...byId.values()], missing };
 }
 
 /** Returns the sessions of another member, or null if it does not respond in time. */
-function sessionsOfMember(member) {
-  const timeout = new Promise((resolve) => { setTimeout(() => resolve(null), MEMBER_TIMEOUT_MILLIS); });
-  return member.reachable ? Promise.race([readIfPossible('sessions', { member: member.id }), timeout]) : null;
+function sessionsOfMember(api, member) {
+  const timeout = new Promise((resolve) => {
+    setTimeout(() => resolve(null), MEMBER_TIMEOUT_MILLIS);
+  });
+  return member.reachable ? Promise.race([api.readIfPossible('sessions', { member: member.id }), timeout]) : null;
 }
 
 /** Returns a client's address without the port, or null if no member reports a connection. */
 const hostOf = (client) => (client === null ? null : client.replace(/:\d+$/, ''));
 
-export const View = ({ sessions, missing, host, reload, redraw }) => html`
-  <h1>Sessions</h1>
-  <p class="quiet">${counted(sessions.length, 'session')} in the ensemble, ${number(sessions.filter((session) => session.client).length)} of them with a known client.</p>
-  ${missing.map((text) => html`<p class="notice warning" role="alert">${text}</p>`)}
-  ${host === undefined ? hosts(sessions) : sessionsOf(host, sessions, reload, redraw)}`;
+export function View({ sessions, missing }) {
+  const { host } = usePage().parameters;
+  const known = number(sessions.filter((session) => session.client).length);
+  return html`
+    <h1>Sessions</h1>
+    <p class="quiet">${counted(sessions.length, 'session')} in the ensemble, ${known} of them with a known client.</p>
+    ${missing.map((text) => html`<p class="notice warning" role="alert">${text}</p>`)}
+    <${host === undefined ? Hosts : SessionsOfHost} host=${host} sessions=${sessions} />`;
+}
 
-function hosts(sessions) {
+function Hosts({ sessions }) {
   const groups = new Map();
   for (const session of sessions) {
     const group = groups.get(session.host) ?? { host: session.host, sessions: 0, ephemerals: 0, slowest: null };
@@ -50,46 +60,64 @@ function hosts(sessions) {
     group.slowest = Math.max(group.slowest ?? 0, session.max_latency ?? 0);
     groups.set(session.host, group);
   }
-  const link = (group) => html`<a data-match href="#/sessions?host=${encodeURIComponent(group.host ?? '')}">${group.host ?? 'Unknown client'}</a>`;
-  return html`<${Table} rows=${[...groups.values()].sort((a, b) => b.sessions - a.sessions)} empty="No clients are connected." columns=${[
+  const link = ({ host }) => html`
+    <a data-match href="#/sessions?host=${encodeURIComponent(host ?? '')}">${host ?? 'Unknown client'}</a>`;
+  const columns = [
     { title: 'Host', cell: link, sort: (group) => group.host },
-    { title: 'Sessions', number: true, cell: (group) => number(group.sessions), sort: (group) => group.sessions },
-    { title: 'Ephemeral znodes', number: true, cell: (group) => number(group.ephemerals), sort: (group) => group.ephemerals },
-    { title: 'Max latency', number: true, cell: (group) => (group.host === null ? '–' : millis(group.slowest)), sort: (group) => group.slowest },
-  ]} />`;
+    numeric('Sessions', 'sessions', number),
+    numeric('Ephemeral znodes', 'ephemerals', number),
+    { ...numeric('Max latency', 'slowest'), cell: (group) => (group.host === null ? '–' : millis(group.slowest)) },
+  ];
+  const rows = [...groups.values()].sort((a, b) => b.sessions - a.sessions);
+  return html`<${Table} rows=${rows} columns=${columns} empty="No clients are connected." />`;
 }
 
-function sessionsOf(host, sessions, reload, redraw) {
-  const found = sessions.filter((session) => (session.host ?? '') === host && JSON.stringify(session).includes(filter));
+function SessionsOfHost({ host, sessions }) {
+  const { ensemble, state, update } = usePage();
+  const found = sessions.filter(
+    (session) => (session.host ?? '') === host && JSON.stringify(session).includes(state.filter),
+  );
+  const omitted = found.length - ROWS_MAX;
   const has = (field) => sessions.some((session) => field in session);
+  const button = (session) => html`<${ChangeButton} data-match question=${() => expiry(session)}>Expire…<//>`;
+  const columns = [
+    column('Session', 'session_id'),
+    column('Client', 'client', (client) => client ?? '–'),
+    has('member') && column('Member', 'member'),
+    has('established') && column('Connected', 'established', (moment) => (moment ? ago(moment) : '–')),
+    numeric('Timeout', 'session_timeout', millis),
+    has('avg_latency') && numeric('Average latency', 'avg_latency', millis),
+    numeric('Max latency', 'max_latency', millis),
+    numeric('Ephemeral znodes', 'ephemerals', number),
+    ensemble.supports('expire_session') && { title: '', number: true, cell: button },
+  ];
   return html`
     <p><a href="#/sessions">All hosts</a> / ${host || 'Unknown client'}</p>
-    <${Filter} value=${filter} changed=${(value) => { filter = value; redraw(); }} />
-    <${Table} rows=${found.slice(0, ROWS_MAX)} row=${(session) => ({ key: session.session_id })} empty="No sessions match." columns=${[
-      { title: 'Session', cell: (session) => session.session_id, sort: (session) => session.session_id },
-      { title: 'Client', cell: (session) => session.client ?? '–', sort: (session) => session.client },
-      has('member') && { title: 'Member', cell: (session) => session.member, sort: (session) => session.member },
-      has('established') && { title: 'Connected', cell: (session) => (session.established ? ago(session.established) : '–'), sort: (session) => session.established },
-      { title: 'Timeout', number: true, cell: (session) => millis(session.session_timeout), sort: (session) => session.session_timeout },
-      has('avg_latency') && { title: 'Average latency', number: true, cell: (session) => millis(session.avg_latency), sort: (session) => session.avg_latency },
-      { title: 'Max latency', number: true, cell: (session) => millis(session.max_latency), sort: (session) => session.max_latency },
-      { title: 'Ephemeral znodes', number: true, cell: (session) => number(session.ephemerals), sort: (session) => session.ephemerals },
-      supports('expire_session') && { title: '', number: true, cell: (session) => html`<button type="button" data-match onClick=${() => expire(session, reload)}>Expire…</button>` },
-    ]} />
-    ${found.length > ROWS_MAX && html`<p class="quiet">${number(found.length - ROWS_MAX)} more sessions match the filter.</p>`}`;
+    <${Filter} value=${state.filter} changed=${(filter) => update({ filter })} />
+    <${Table} rows=${found.slice(0, ROWS_MAX)} columns=${columns} row=${(session) => ({ key: session.session_id })}
+      empty="No sessions match." />
+    ${omitted > 0 && html`<p class="quiet">${number(omitted)} more sessions match the filter.</p>`}`;
 }
 
-function expire(session, done) {
-  confirmChange({
+/** Returns a column that shows a field and sorts by it. */
+function column(title, field, format = (value) => value) {
+  return { title, cell: (row) => format(row[field]), sort: (row) => row[field] };
+}
+
+const numeric = (title, field, format) => ({ ...column(title, field, format), number: true });
+
+function expiry(session) {
+  const znodes = counted(session.ephemerals, 'ephemeral znode');
+  return {
     title: 'Expire this session?',
-    consequences: `This deletes its ${counted(session.ephemerals, 'ephemeral znode')}, which releases its locks and removes its registrations.`
-      + ' The client must open a new session.',
+    consequences:
+      `This deletes its ${znodes}, which releases its locks and removes its registrations.` +
+      ' The client must open a new session.',
     shell: `baton kick ${session.session_id}`,
     command: {
       name: 'expire_session',
       parameters: { id: session.session_id },
       report: (result) => (result.expired ? '' : 'The session no longer existed.'),
     },
-    done,
-  });
+  };
 }

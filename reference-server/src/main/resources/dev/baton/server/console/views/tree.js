@@ -1,38 +1,46 @@
 /** Shows the data tree with a search on the left, and the selected znode with its history on the right. */
 
-import { CommandError, read } from '../api.js';
-import { Command, breakable, facts, html, when } from '../components.js';
-import { Actions, changeCommands } from '../editor.js';
-import { supports } from '../ensemble.js';
-import { bytes, counted, decoded, formsOf, number, word } from '../format.js';
-import { loadHistory, showHistory } from '../history.js';
+import { useMemo } from '../lib/hooks.js';
+import { createRef } from '../lib/preact.js';
+import { CommandError } from '../api.js';
+import { Command, Facts, html, when } from '../components.js';
+import { Actions, ChangeCommands } from '../editor.js';
+import { bytes, decoded, formsOf, number, word } from '../format.js';
+import { History, loadHistory } from '../history.js';
 import { Failure } from '../identity.js';
+import { useOperator } from '../operator.js';
+import { usePage } from '../pages.js';
+import { NO_SEARCH, SearchPanel } from '../search.js';
 import { TreeView } from '../treeview.js';
-import { MATCHES_MAX, Search, TreeModel, lineage } from '../znodes.js';
+import { TreeModel, lineage, treeLink } from '../znodes.js';
 
-const PERMISSIONS = [[1, 'read'], [2, 'write'], [4, 'create'], [8, 'delete'], [16, 'admin']];
-const DENIED_SHOWN = 3;
+const PERMISSIONS = { read: 1, write: 2, create: 4, delete: 8, admin: 16 };
 
 /** Each refresh reloads at most this many of the expanded znodes in view. */
 const REFRESHED_MAX = 20;
 
-const tree = new TreeModel();
-let revealed = null;
-let rowsInView = [];
-let format = null;
-const query = { text: '', inSubtree: false };
-let search = null;
+export const initialState = () => ({
+  tree: new TreeModel(),
+  revealed: null,
+  // A ref, because scrolling the tree must not render the selected znode's data again.
+  rowsInView: createRef(),
+  lastHistory: null,
+  format: null,
+  ...NO_SEARCH,
+});
 
-export async function load({ path: given = '/', history }) {
-  const path = lineage(given).at(-1);
-  const [znode] = await Promise.all([loadZnode(path), loadTree(path)]);
-  const wantsHistory = history !== undefined && !znode.error && supports('history');
-  return { znode, history: wantsHistory ? await loadHistory(znode) : null };
+export async function load({ api, ensemble, parameters, state }) {
+  const path = lineage(parameters.path ?? '/').at(-1);
+  const [znode, applyToTree] = await Promise.all([loadZnode(api, path), loadTree(api, path, state)]);
+  const wantsHistory = parameters.history !== undefined && !znode.error && ensemble.supports('history');
+  const history = wantsHistory ? await loadHistory(api, znode, state.lastHistory) : null;
+  const lastHistory = history?.versions ? history : state.lastHistory;
+  return { znode, history, changes: ({ tree }) => ({ tree: applyToTree(tree), revealed: path, lastHistory }) };
 }
 
-async function loadZnode(path) {
+async function loadZnode(api, path) {
   try {
-    return await read('znode', { path, children: false });
+    return await api.read('znode', { path, children: false });
   } catch (error) {
     // The rest of the tree is still useful if this znode is missing or protected, or if its path is too long for a URL.
     if (error instanceof CommandError && (error.status === 400 || error.status === 404 || error.denied)) {
@@ -42,147 +50,122 @@ async function loadZnode(path) {
   }
 }
 
-async function loadTree(path) {
+function loadTree(api, path, { tree, revealed, rowsInView }) {
   // Reveal a znode only when it is selected, so that the operator can collapse its ancestors afterwards.
   if (path !== revealed) {
-    await tree.reveal(path);
-    revealed = path;
-    return;
+    return tree.reveal(api, path);
   }
-  const paths = new Set([path, ...rowsInView.flatMap((row) => [row.parent, row.path])].filter((one) => tree.branches.has(one)));
-  await Promise.all([...paths].slice(0, REFRESHED_MAX).map((one) => tree.refresh(one)));
+  const inView = (rowsInView.current ?? []).flatMap((row) => [row.parent, row.path]);
+  const paths = new Set([path, ...inView].filter((one) => tree.isExpanded(one)));
+  return tree.refresh(api, [...paths].slice(0, REFRESHED_MAX));
 }
 
-const link = (path) => `#/tree?path=${encodeURIComponent(path)}`;
+function goTo(path) {
+  location.hash = treeLink(path);
+}
 
-export function View({ znode, history, parameters, reload, redraw }) {
+export const View = ({ znode, history }) => html`
+  <h1>Tree</h1>
+  <div class="tree">
+    <section aria-label="Browse">
+      <${SearchPanel} selected=${znode.path} />
+      <${Tree} selected=${znode.path} />
+    </section>
+    <section aria-label="Selected znode">
+      <h2><${Breadcrumbs} path=${znode.path} /></h2>
+      <${Znode} znode=${znode} />
+      <${HistoryOrLink} znode=${znode} history=${history} />
+    </section>
+  </div>`;
+
+function Tree({ selected }) {
+  const { api } = useOperator();
+  const { state, update } = usePage();
+  const rows = useMemo(() => state.tree.rows(), [state.tree]);
+  const change = (apply) => update(({ tree }) => ({ tree: apply(tree) }));
   const toggle = async ({ path, expanded }) => {
     if (expanded) {
-      tree.collapse(path);
+      change((tree) => tree.collapse(path));
     } else {
-      tree.expand(path);
-      redraw();
-      await tree.refresh(path);
+      change((tree) => tree.expand(path));
+      change(await state.tree.expand(path).refresh(api, [path]));
     }
-    redraw();
   };
   const select = (row) => {
-    if (row.path !== znode.path) {
-      location.hash = link(row.path);
+    if (row.path !== selected) {
+      goTo(row.path);
     } else if (row.expandable) {
       toggle(row);
     }
   };
-  const showAll = (row) => {
-    tree.showAll(row.parent);
-    redraw();
-  };
+  const showAll = (row) => change((tree) => tree.showAll(row.parent));
   return html`
-    <h1>Tree</h1>
-    <div class="tree">
-      <section aria-label="Browse">
-        ${searchForm(znode.path, redraw)}
-        <div role="status" class="outcome">${search && outcome(redraw)}</div>
-        ${search?.matches.length > 0 && html`
-          <ul class="matches" aria-label="Matches">${search.matches.slice(0, MATCHES_MAX).map((path) => html`
-            <li key=${path}><a data-match href=${link(path)}>${breakable(path)}</a></li>`)}
-          </ul>`}
-        <${TreeView} key="tree" rows=${tree.rows()} selected=${znode.path} select=${select} toggle=${toggle} showAll=${showAll}
-          inView=${(rows) => { rowsInView = rows; }} />
-      </section>
-      <section aria-label="Selected znode">
-        <h2>${breadcrumbs(znode.path)}</h2>
-        ${znode.error ? html`<${Failure} error=${znode.error} retry=${reload} />`
-          : znode.missing ? html`<p>This znode does not exist.</p>`
-            : !supports('write_znode') ? [content(znode, redraw), changeCommands(znode)]
-              : [html`<${Actions} znode=${znode} reload=${reload} select=${(path) => { location.hash = link(path); }} />`, content(znode, redraw)]}
-        ${history ? showHistory(history, znode, parameters.history)
-          : supports('history') && !znode.error && html`<p><a href="${link(znode.path)}&history">Show history</a></p>`}
-      </section>
-    </div>`;
+    <${TreeView} rows=${rows} selected=${selected} select=${select} toggle=${toggle} showAll=${showAll}
+      rowsInView=${state.rowsInView} />`;
 }
 
-function searchForm(selected, redraw) {
-  const edit = (change) => {
-    Object.assign(query, change);
-    if (search) {
-      search.canceled = true;
-      search = null;
-    }
-    redraw();
-  };
-  const submit = (event) => {
-    event.preventDefault();
-    const text = query.text.trim();
-    edit({});
-    if (text.startsWith('/')) {
-      location.hash = link(query.text.trimStart()); // A trailing space is part of the znode's name.
-    } else if (text) {
-      search = new Search(text, query.inSubtree ? selected : '/');
-      search.run(redraw);
-    }
-  };
-  return html`
-    <form role="search" class="search" onSubmit=${submit}>
-      <input type="search" placeholder="Search names, or enter a /path" aria-label="Search names, or enter a path" value=${query.text}
-        onInput=${(event) => edit({ text: event.target.value })} />
-      <button type="submit">Search</button>
-      <label><input type="checkbox" checked=${query.inSubtree} onChange=${(event) => edit({ inSubtree: event.target.checked })} /> Only below the selected znode</label>
-    </form>`;
+function Breadcrumbs({ path }) {
+  return lineage(path).map((ancestor, i) => {
+    const name = ancestor.slice(ancestor.lastIndexOf('/') + 1) || '/';
+    return html`${i > 1 ? ' / ' : ' '}<a class="part" href=${treeLink(ancestor)}>${name}</a>`;
+  });
 }
 
-/** Reports what the search found, and each reason why there could be more. */
-function outcome(redraw) {
-  const { text, root, matches, examined, queue, denied, omitted, rejected, running, error, complete } = search;
-  if (running) {
-    return html`<p class="quiet">Searching… ${counted(examined, 'znode')} so far.</p>`;
+function Znode({ znode }) {
+  const canWrite = usePage().ensemble.supports('write_znode');
+  if (znode.error) {
+    return html`<${Failure} error=${znode.error} />`;
   }
-  const capped = matches.length > MATCHES_MAX;
-  const found = matches.length === 1 ? '1 match' : `${matches.length === 0 ? 'No' : number(matches.length)} matches`;
+  if (znode.missing) {
+    return html`<p>This znode does not exist.</p>`;
+  }
   return html`
-    <p class="quiet">${found} in ${complete ? 'all' : 'the'} ${counted(examined, 'znode')} ${complete ? '' : 'searched '}below ${root}.${' '}
-      ${capped && `Showing the first ${MATCHES_MAX}; try a longer search term.`}</p>
-    ${!complete && html`
-      <div class="notice warning">
-        <p><strong>The search is incomplete.</strong></p>
-        ${denied.length > 0 && html`
-          <p>You do not have permission to list ${denied.slice(0, DENIED_SHOWN).join(', ')}${denied.length > DENIED_SHOWN && ` and ${number(denied.length - DENIED_SHOWN)} more`}.</p>`}
-        ${omitted > 0 && html`<p>It skipped ${counted(omitted, 'znode')} in lists that are too long to load.</p>`}
-        ${rejected > 0 && html`<p>It skipped ${counted(rejected, 'subtree')} that the server cannot list over HTTP.</p>`}
-        ${queue.length > 0 && html`
-          <p>${error ? error.message : 'It paused to limit the load on the server.'} ${counted(queue.length, 'subtree')} left to search.</p>
-          ${!capped && html`<p><button type="button" onClick=${() => search.run(redraw)}>Continue searching</button></p>`}`}
-        ${(queue.length > 0 || omitted > 0 || rejected > 0) && html`<p>This command has no limit: <code>baton find ${word(root)} --name ${word(`*${text}*`)}</code></p>`}
-      </div>`}`;
+    ${canWrite && html`<${Actions} znode=${znode} select=${goTo} />`}
+    <${Data} znode=${znode} />
+    <${Facts} pairs=${factsOf(znode)} />
+    <${Command} text="baton get -s ${word(znode.path)}" />
+    ${!canWrite && html`<${ChangeCommands} znode=${znode} />`}`;
 }
 
-const breadcrumbs = (path) => lineage(path).map((ancestor, i) =>
-  html`${i > 1 ? ' / ' : ' '}<a class="part" href=${link(ancestor)}>${ancestor.slice(ancestor.lastIndexOf('/') + 1) || '/'}</a>`);
-
-function content(znode, redraw) {
+function Data({ znode }) {
+  const { state, update } = usePage();
   const data = decoded(znode.data);
   const formats = data && data.length > 0 ? formsOf(data) : {};
-  const chosen = format in formats ? format : Object.keys(formats)[0];
+  const chosen = state.format in formats ? state.format : Object.keys(formats)[0];
+  const button = (format) => html`
+    <button type="button" aria-pressed=${String(format === chosen)} onClick=${() => update({ format })}>
+      ${format}
+    </button>`;
   return html`
     <div class="row">
       <span class="quiet">${data === null ? 'No data' : `Data: ${bytes(znode.data_length)}`}</span>
-      ${Object.keys(formats).map((name) => html`
-        <button type="button" aria-pressed=${String(name === chosen)} onClick=${() => { format = name; redraw(); }}>${name}</button>`)}
+      ${Object.keys(formats).map(button)}
     </div>
-    ${chosen && html`<pre tabindex="0">${formats[chosen]()}</pre>`}
-    ${facts(factsOf(znode))}
-    <${Command} text="baton get -s ${word(znode.path)}" />`;
+    ${chosen && html`<pre tabindex="0">${formats[chosen]()}</pre>`}`;
 }
 
-/** The root and the znodes below /zookeeper have always existed. Their timestamps are 0, which is not shown as a date. */
+/** The root and the znodes below /zookeeper have always existed. Their timestamps are 0, which is not a date. */
 function factsOf(znode) {
-  const acl = znode.acl.map((entry) =>
-    `${entry.scheme}:${entry.id} can ${PERMISSIONS.filter(([bit]) => entry.perms & bit).map(([, name]) => name).join(', ')}`);
+  const modified = html`${when(znode.modified)} · version ${znode.version} · zxid ${znode.modified_zxid}`;
+  const created = html`${when(znode.created)} · zxid ${znode.created_zxid}`;
   return [
-    ['Modified', znode.modified === 0 ? 'never' : html`${when(znode.modified)} · version ${znode.version} · zxid ${znode.modified_zxid}`],
-    ['Created', znode.created === 0 ? 'with the ensemble' : html`${when(znode.created)} · zxid ${znode.created_zxid}`],
+    ['Modified', znode.modified === 0 ? 'never' : modified],
+    ['Created', znode.created === 0 ? 'with the ensemble' : created],
     ['Children', `${number(znode.child_count)} · last changed at zxid ${znode.children_zxid}`],
     ['Ephemeral', znode.session_id ? `yes, owned by session ${znode.session_id}` : 'no'],
-    ['ACL', acl.map((line) => html`<div>${line}</div>`)],
+    ['ACL', znode.acl.map((entry) => html`<${AclEntry} entry=${entry} />`)],
   ];
+}
+
+function AclEntry({ entry: { scheme, id, perms } }) {
+  const granted = Object.keys(PERMISSIONS).filter((name) => perms & PERMISSIONS[name]);
+  return html`<div>${scheme}:${id} can ${granted.join(', ')}</div>`;
+}
+
+function HistoryOrLink({ znode: { path, error }, history }) {
+  const { ensemble, parameters } = usePage();
+  if (history) {
+    return html`<${History} history=${history} path=${path} chosen=${parameters.history} />`;
+  }
+  return ensemble.supports('history') && !error && html`<p><a href="${treeLink(path)}&history">Show history</a></p>`;
 }

@@ -353,7 +353,9 @@ class ConsoleIT {
         browser.open("overview", "tolerates one failure");
         assertThat(browser.run("window.fetch = () => new Promise(() => {});"
                         + "const anHourLater = Date.now() + 3600000; Date.now = () => anHourLater;"
-                        + "document.dispatchEvent(new Event('visibilitychange')); return document.body.innerText"))
+                        + "document.dispatchEvent(new Event('visibilitychange'));"
+                        // This is what the first frame shows.
+                        + "await new Promise(requestAnimationFrame); return document.body.innerText"))
                 .asString()
                 .contains("Health unknown")
                 .doesNotContain("Healthy");
@@ -391,6 +393,7 @@ class ConsoleIT {
         assertThat(header()).contains("orders-production");
         browser.run("window.fetch = original");
         browser.awaitText("Locks and leaders");
+        assertThat(count("main")).as("nothing is left of the page that failed").isOne();
         assertThat(browser.errors()).allMatch(message -> message.contains("TypeError"));
     }
 
@@ -459,7 +462,9 @@ class ConsoleIT {
         browser.open("tree?path=" + tooLong, "too long");
         assertThat(count("[role=tree]")).isOne();
         assertThat(browser.run("const search = new (await import('/console/znodes.js')).Search('needle', '/long');"
-                        + "await search.run(() => {}); return [search.complete, ...search.matches].join()"))
+                        + "const api = new (await import('/console/api.js')).Api(() => null); let last;"
+                        + "await search.run(api, next => { last = next; }, new AbortController().signal);"
+                        + "return [last.complete, ...last.matches].join()"))
                 .isEqualTo("false,/long/b/c/needle");
     }
 
