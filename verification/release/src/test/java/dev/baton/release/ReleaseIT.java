@@ -434,7 +434,10 @@ class ReleaseIT {
         edit(recipes.resolve("queue/QueueStatus.java"), "new QueueStatus(", "new QueueStatus(0, ");
         workspace.run(next, apiCheck("spring-starter/boot")).success();
 
-        edit(recipes.resolve("lock/Mutex.java"), "public Optional<LockParticipant> request", "Optional<LockParticipant> request");
+        edit(
+                recipes.resolve("lock/Mutex.java"),
+                "public Optional<LockParticipant> request",
+                "Optional<LockParticipant> request");
         assertThat(workspace.run(next, apiCheck("recipes")).failure())
                 .contains("These changes break users of the last release: `Mutex.requestRevocation`. ");
     }
