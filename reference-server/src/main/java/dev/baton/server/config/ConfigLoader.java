@@ -247,14 +247,11 @@ public final class ConfigLoader {
     }
 
     private void foreign(String shown, String key, String value) {
-        if (key.equals(X509_PROVIDER) && !value.isBlank() && !value.trim().equals(ClientAuth.X509_PROVIDER)) {
-            // In Apache ZooKeeper, this class decides which client certificates are accepted.
-            unusable.put(key, "Option " + shown + ": this version does not support replacing the scheme x509.");
-            return;
-        }
         if (key.startsWith(AUTH_PROVIDER) || key.startsWith(SUPER_USER)) {
-            if (!value.isBlank() && !value.trim().equalsIgnoreCase("false")) {
-                options = options.with(key, value);
+            try {
+                options = options.with(shown, value);
+            } catch (InvalidOptionException e) {
+                unusable.put(key, e.getMessage());
             }
             return;
         }

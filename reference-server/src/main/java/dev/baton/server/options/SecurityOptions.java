@@ -17,6 +17,9 @@ public final class SecurityOptions {
     /** The authentication provider that enables SASL. */
     public static final String SASL_PROVIDER = PROVIDERS + "SASLAuthenticationProvider";
 
+    /** The authentication provider of the scheme x509. */
+    public static final String X509_PROVIDER = PROVIDERS + "X509AuthenticationProvider";
+
     /** The value of {@link #IDENTITY_SOURCE} that selects the certificate's subject. */
     public static final String SUBJECT = "subject";
 

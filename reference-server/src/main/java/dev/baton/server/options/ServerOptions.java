@@ -70,26 +70,36 @@ public final class ServerOptions {
 
     /**
      * Returns a copy with an option set as in {@code zoo.cfg}, for example {@code with("maxClientCnxns", "100")}. The
-     * page "Server options" lists the keys and their units. A key that begins with {@code authProvider.} or
-     * {@code superUser.} adds to the earlier ones.
+     * page "Server options" lists the keys and their units. The keys {@code authProvider.N}, {@code superUser} and
+     * {@code superUser.N} add to what is already set. Members are set with {@link #withEnsemble}.
      *
      * @throws InvalidOptionException if the key is unknown or the value is not allowed, even where a configuration
      *     file would cause only a warning
      */
     public ServerOptions with(String key, String value) {
         String bare = key.startsWith(PREFIX) ? key.substring(PREFIX.length()) : key;
+        if (bare.equals("authProvider.x509")
+                && !value.isBlank()
+                && !value.trim().equals(SecurityOptions.X509_PROVIDER)) {
+            // In Apache ZooKeeper, this class decides which client certificates are accepted.
+            throw new InvalidOptionException(
+                    "Option " + key + ": this version does not support replacing the scheme x509.");
+        }
         if (bare.startsWith("authProvider.")) {
             return withAdded(SecurityOptions.AUTH_PROVIDERS, value);
         }
-        if (bare.startsWith("superUser.")) {
+        if (bare.equals("superUser") || bare.startsWith("superUser.")) {
             return withAdded(AuthOptions.SUPER_USERS, value);
+        }
+        if (EnsembleConfig.Builder.isMemberKey(bare) || bare.equals(OptionTable.DYNAMIC_CONFIG_FILE.key())) {
+            // If these were ignored, each member would serve on its own.
+            throw new InvalidOptionException("Option " + key
+                    + ": it works only in a configuration file. Pass the entries of all members to withEnsemble.");
         }
         ServerOption<?> option = OptionTable.find(bare);
         if (option == null) {
-            throw new InvalidOptionException("Option " + key + " is not known. "
-                    + (EnsembleConfig.Builder.isMemberKey(bare)
-                            ? "Pass the entries of all members to withEnsemble."
-                            : "See 'Server options' for the supported keys."));
+            throw new InvalidOptionException(
+                    "Option " + key + " is not known. See 'Server options' for the supported keys.");
         }
         return withParsed(option, value);
     }
@@ -99,6 +109,9 @@ public final class ServerOptions {
     }
 
     private ServerOptions withAdded(ServerOption<List<String>> option, String text) {
+        if (text.isBlank() || text.trim().equalsIgnoreCase("false")) {
+            return this; // The entry is turned off, and does not name a class or a user.
+        }
         List<String> all = new ArrayList<>(get(option));
         all.addAll(option.parse(text));
         return with(option, List.copyOf(all));
@@ -156,11 +169,13 @@ public final class ServerOptions {
      * Sets the file that these options were read from. After a reconfiguration, the server updates this file, as Apache
      * ZooKeeper does. Without a file, it stores the new configuration in the data directory.
      */
+    @InternalApi
     public ServerOptions withConfigFile(Path file) {
         return new ServerOptions(values, ensembleConfig, serverId, file);
     }
 
     /** Returns the file that the options were read from, if any. */
+    @InternalApi
     public Optional<Path> configFile() {
         return Optional.ofNullable(configFile);
     }
@@ -217,11 +232,13 @@ public final class ServerOptions {
      * Returns whether the server has a plaintext client port. It has none if it has a TLS port, and neither
      * {@code clientPort} nor the {@code server.N} entry names a plaintext one.
      */
+    @InternalApi
     public boolean hasPlainPort() {
         return secureClientPort() == SecurityOptions.NO_PORT || withOwnEntry().isSet(OptionTable.CLIENT_PORT);
     }
 
     /** Returns whether the server accepts TLS on any port. */
+    @InternalApi
     public boolean isTlsEnabled() {
         return secureClientPort() != SecurityOptions.NO_PORT || get(SecurityOptions.PORT_UNIFICATION);
     }

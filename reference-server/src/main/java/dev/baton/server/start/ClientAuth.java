@@ -28,15 +28,12 @@ public final class ClientAuth {
     private static final String KEY_PROVIDER = APACHE + "KeyAuthenticationProvider";
     private static final String ENSEMBLE_PROVIDER = APACHE + "EnsembleAuthenticationProvider";
 
-    /** The provider of the scheme {@code x509}. */
-    public static final String X509_PROVIDER = APACHE + "X509AuthenticationProvider";
-
     /** The Apache ZooKeeper providers that are built in, so their classes are not needed. */
     private static final Set<String> BUILT_IN = Set.of(
             SecurityOptions.SASL_PROVIDER,
             KEY_PROVIDER,
             ENSEMBLE_PROVIDER,
-            X509_PROVIDER,
+            SecurityOptions.X509_PROVIDER,
             APACHE + "DigestAuthenticationProvider",
             APACHE + "IPAuthenticationProvider");
 
@@ -177,7 +174,7 @@ public final class ClientAuth {
         if (options.get(OptionTable.DIGEST_ENABLED)) {
             names.add("digest");
         }
-        if (enabled.contains(X509_PROVIDER) || options.isTlsEnabled() || AdminTls.isOn(options)) {
+        if (enabled.contains(SecurityOptions.X509_PROVIDER) || options.isTlsEnabled() || AdminTls.isOn(options)) {
             names.add("x509");
         }
         if (enabled.contains(SecurityOptions.SASL_PROVIDER)) {

@@ -17,9 +17,12 @@ class ServerOptionsTest {
                 .with("authProvider.1", "a.First")
                 .with("authProvider.2", "a.Second")
                 .with("superUser.1", "alice")
+                .with("superUser.2", "false")
+                .with("superUser", "bob")
                 .withEnsemble("server.1=a:2888:3888;2281\nserver.2=b:2888:3888;2282", 2);
         assertThat(options.format().lines())
-                .contains("maxClientCnxns=100", "forceSync=no", "authProvider.N=a.First,a.Second", "superUser=alice")
+                .contains(
+                        "maxClientCnxns=100", "forceSync=no", "authProvider.N=a.First,a.Second", "superUser=alice,bob")
                 .contains("clientPort=2282");
     }
 
@@ -28,6 +31,8 @@ class ServerOptionsTest {
     @CsvSource({
         "maxClientConnections, 1, is not known",
         "server.1, a:2888:3888, withEnsemble",
+        "dynamicConfigFile, zoo.cfg.dynamic, withEnsemble",
+        "authProvider.x509, a.Strict, does not support replacing",
         "enforce.auth.enabled, ture, Expected true or false",
         "autopurge.snapRetainCount, 1, Expected an integer from 3"
     })

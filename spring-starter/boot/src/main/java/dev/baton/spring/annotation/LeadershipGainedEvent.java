@@ -1,5 +1,6 @@
 package dev.baton.spring.annotation;
 
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.leader.Leadership;
 
 /**
@@ -10,4 +11,7 @@ import dev.baton.recipes.leader.Leadership;
  * @param election the name of the election, as in the annotation
  * @param leadership the new leadership, which carries the fencing token
  */
-public record LeadershipGainedEvent(String election, Leadership leadership) {}
+public record LeadershipGainedEvent(String election, Leadership leadership) {
+    @InternalApi
+    public LeadershipGainedEvent {}
+}

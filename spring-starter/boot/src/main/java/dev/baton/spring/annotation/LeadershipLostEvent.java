@@ -1,5 +1,6 @@
 package dev.baton.spring.annotation;
 
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.leader.Leadership;
 
 /**
@@ -9,4 +10,7 @@ import dev.baton.recipes.leader.Leadership;
  * @param election the name of the election, as in the annotation
  * @param leadership the leadership that has ended
  */
-public record LeadershipLostEvent(String election, Leadership leadership) {}
+public record LeadershipLostEvent(String election, Leadership leadership) {
+    @InternalApi
+    public LeadershipLostEvent {}
+}
