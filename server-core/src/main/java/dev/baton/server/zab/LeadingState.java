@@ -137,7 +137,12 @@ final class LeadingState implements RoleState {
     public void exit(TransitionReason reason) {
         learners.all().forEach(learner -> learners.reportAbandoned(learner, reason));
         reportPause();
-        if (reason == TransitionReason.NO_QUORUM_CAME && epoch() == 0 && !learners.isQuorum()) {
+        // If the voters went to a better candidate, this member's port is not to blame. Should that candidate fail,
+        // this member may be the only other one that can lead.
+        if (reason == TransitionReason.NO_QUORUM_CAME
+                && epoch() == 0
+                && !learners.isQuorum()
+                && !context.election.hasHeardOfBetterCandidate()) {
             context.trace("no quorum has connected to this member's quorum port, so it lets another member lead");
             context.backoff.passOver(context.self());
         }

@@ -537,6 +537,13 @@ public final class Election {
         return isUndecided() && !passedOver.isEmpty();
     }
 
+    /** Returns whether a member has voted for a better candidate in the round that this member has already decided. */
+    public boolean hasHeardOfBetterCandidate() {
+        return heard.values().stream()
+                .map(last -> last.notification().vote())
+                .anyMatch(theirs -> theirs.round() == vote.round() && theirs.supersedes(vote));
+    }
+
     /** Returns whether a voter keeps answering that it leads or follows. */
     public boolean hasDecidedVoter(long nowNanos) {
         return votes.entrySet().stream()

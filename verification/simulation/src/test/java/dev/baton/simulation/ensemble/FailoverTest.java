@@ -138,6 +138,21 @@ class FailoverTest {
     }
 
     @Test
+    void aWinnerThatLostItsVoterToAnUnreachableCandidateStandsAgain() {
+        SimServer leader = start();
+        ensemble.member(1).crash();
+        ensemble.ok(ensemble.open(leader), ScriptedClient.create("/a", 0));
+        leader.crash();
+        // Member 2 wins, but member 1 has just started and waits a tick for the third voter, which has the better vote.
+        ensemble.member(1).start();
+        ensemble.run(SECOND);
+        ensemble.network().block(traffic -> traffic.listener() == leader && traffic.port() == Network.QUORUM_PORT);
+        leader.start();
+
+        assertThat(nanosUntilReplaced(leader)).isLessThan(15 * SECOND);
+    }
+
+    @Test
     void theOnlyMemberWithAWriteIsNotPassedOverForGood() {
         SimServer leader = start();
         SimServer winner = ensemble.member(2);
