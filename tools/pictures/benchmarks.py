@@ -4,7 +4,6 @@ import re
 
 from svg import GREEN, GREY, INK, MUTED, element, line, picture, text
 
-LOCK = "lock, 32 participants with one client"
 METRICS = {
     "THROUGHPUT": "operations", "P50": "latency p50", "P99": "latency p99", "CPU": "server CPU", "DISK": "written to disk",
     "HEAP": "live heap", "RESTART_CLEAN": "restart after clean stop", "RESTART_KILLED": "restart after kill",
@@ -18,24 +17,21 @@ def load(file):
 
 
 def number(value):
-    return f"{value:,.0f}" if value >= 100 else f"{value:.1f}" if value >= 10 else f"{value:.2f}"
+    """Rounds to two significant digits, because the runs differ by more than that."""
+    value = float(f"{value:.2g}")
+    return f"{value:,.0f}" if value >= 10 else f"{value:.1f}" if value >= 1 else f"{value:.2f}"
 
 
 def median(row, side):
-    value = row[side]["median"]
-    return f"{value:.0f}" if row["metric"] == "THREADS" else number(value)
-
-
-def peer(row):
-    return "curator" if "curator" in row else "apache"
+    return number(row[side]["median"])
 
 
 def bars(y, name, detail, row):
-    """Draws the medians of Baton and its peer on a zero-based axis, each with its range over the rounds."""
-    scale = BAR_WIDTH_MAX / max(row["baton"]["max"], row[peer(row)]["max"])
+    """Draws the medians of Baton and Apache on a zero-based axis, each with its range over the rounds."""
+    scale = BAR_WIDTH_MAX / max(row["baton"]["max"], row["apache"]["max"])
     parts = [line(f"M20 {y}H840"), text(20, y + 23, name, font_weight=600), text(20, y + 42, detail, MUTED, font_size=12.5),
-             text(840, y + 33, f"{row['ratio']:.2f}×", font_size=16, font_weight=600, text_anchor="end")]
-    for top, side, colour in ((y + 9, "baton", GREEN), (y + 29, peer(row), GREY)):
+             text(840, y + 33, number(row["ratio"]) + "×", font_size=16, font_weight=600, text_anchor="end")]
+    for top, side, colour in ((y + 9, "baton", GREEN), (y + 29, "apache", GREY)):
         low, length, high = (round(row[side][key] * scale) for key in ("min", "median", "max"))
         parts.append(text(BAR_LEFT - 8, top + 13, side.capitalize(), MUTED, font_size=12.5, text_anchor="end"))
         parts.append(element("rect", x=BAR_LEFT, y=top, width=length, height=16, rx=2, fill=colour))
@@ -46,32 +42,22 @@ def bars(y, name, detail, row):
     return parts
 
 
-def chart(heading, rows, title=None):
+def chart(heading, rows):
     """Draws rows of a name, a detail, and a row of the JSON file."""
     parts = [text(20, 29, heading, font_weight=600), text(840, 29, "ratio", MUTED, font_size=12.5, text_anchor="end")]
     for index, row in enumerate(rows):
         parts += bars(44 + index * ROW_HEIGHT, *row)
     y = 44 + len(rows) * ROW_HEIGHT
     note = "Bars are medians, and thin lines are ranges. Each pair has its own scale. Clients and servers share two cores."
-    return picture(title or heading + " The table below has the numbers.", y + 40,
+    return picture(heading + " The table below has the numbers.", y + 40,
                    parts + [line(f"M20 {y}H840"), text(20, y + 25, note, MUTED, font_size=12.5)])
-
-
-def summary(results):
-    rows = [("Reads", "1 KiB, 800 in flight, one server", results["getData-1k", "THROUGHPUT"]),
-            ("Durable writes", "1 KiB, 800 in flight, one server", results["setData-1k", "THROUGHPUT"]),
-            ("Locks", "32 threads, on Apache's server", results[LOCK, "THROUGHPUT"])]
-    title = " ".join(f"{name} per second: Baton {median(row, 'baton')}, {peer(row).capitalize()} {median(row, peer(row))}."
-                     for name, _, row in rows)
-    return chart("Baton compared with Apache ZooKeeper and Curator. Higher is better.", rows, title)
 
 
 def of_servers(results, heading, *metrics):
     def detail(row):
         return METRICS[row["metric"]] + (", three servers" if row["workload"].endswith(" x3") else "")
 
-    return chart(heading, [(row["workload"], detail(row), row) for row in results.values()
-                           if row["metric"] in metrics and "apache" in row])
+    return chart(heading, [(row["workload"], detail(row), row) for row in results.values() if row["metric"] in metrics])
 
 
 def throughput(results):
@@ -89,12 +75,12 @@ def costs(results):
 
 
 def cells(row):
-    """Returns the cells that both tables of the page have: Baton, its peer and their ratio."""
+    """Returns the cells for Baton, Apache and their ratio."""
     def figure(side):
         each = row[side]
         return median(row, side) + (f" ({number(each['min'])}-{number(each['max'])})" if each["rounds"] > 1 else "")
 
-    return [figure("baton"), figure(peer(row)), f"{row['ratio']:.2f}"]
+    return [figure("baton"), figure("apache"), number(row["ratio"])]
 
 
 def table_row(*values):
@@ -111,8 +97,6 @@ def replace_once(pattern, replacement, page):
 def update_page(results, page):
     servers = "".join(
         table_row(row["workload"], METRICS[row["metric"]] + ("" if row["metric"] == "THREADS" else ", " + row["unit"]), *cells(row))
-        for row in results.values() if "apache" in row)
+        for row in results.values())
     head = "| Workload | Metric | Baton | Apache | Ratio |\n|---|---|---:|---:|---:|\n"
-    page = replace_once(re.escape(head) + r"(?:\|.*\n)+", head + servers, page)
-    lock = table_row(LOCK + ", 1/s", *cells(results[LOCK, "THROUGHPUT"])).rstrip()
-    return replace_once(rf"\| {LOCK}(?:[^|]*\|){{4}}", lock, page)
+    return replace_once(re.escape(head) + r"(?:\|.*\n)+", head + servers, page)

@@ -12,10 +12,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Creates user projects from the code blocks in the documentation. They specify only the version of the BOM. */
+/** Creates user projects from the code blocks in the documentation. */
 final class UserProjects {
     private static final int EXAMPLES_MIN = 7;
-    private static final Pattern BOM_VERSION = Pattern.compile("(baton-bom(?:</artifactId>\\s*<version>|:))[\\w.-]+");
+    private static final Pattern VERSION =
+            Pattern.compile("(baton-(?:bom|recipes)(?:</artifactId>\\s*<version>|:))[\\w.-]+");
 
     private final Path source;
     private final Path testsPage;
@@ -67,7 +68,9 @@ final class UserProjects {
 
     private void createFirstLock(Path project) throws IOException {
         String readme = Files.readString(source.resolve("README.md"));
-        write(project.resolve("pom.xml"), buildFile(dependencies(readme) + testDependencies()));
+        String dependencies = block(readme, "xml", "baton-recipes")
+                + testDependencies().replaceFirst("(?s)<dependency>.*?baton-recipes.*?</dependency>", "");
+        write(project.resolve("pom.xml"), buildFile(dependencies));
         write(project.resolve("src/main/java/FirstLock.java"), block(readme, "java", "class FirstLock"));
         write(project.resolve("src/test/java/FirstLockTest.java"), resource("FirstLockTest.java.txt"));
         write(project.resolve("src/test/java/LedgerLockTest.java"), imports() + block(readme, "java", "@BatonTest"));
@@ -79,11 +82,7 @@ final class UserProjects {
      * @return the number of tests that run everywhere
      */
     private int createWriteTests(Path project) throws IOException {
-        String dependencies = dependencies(Files.readString(source.resolve("README.md")))
-                .replaceAll("<dependency>[^\n]*baton-(recipes|testing)[^\n]*\n", "");
-        write(
-                project.resolve("pom.xml"),
-                buildFile(dependencies + testDependencies()).replace("first-lock", "write-tests"));
+        write(project.resolve("pom.xml"), buildFile(testDependencies()).replace("first-lock", "write-tests"));
         write(project.resolve("src/test/java/SkippedTest.java"), resource("SkippedTest.java.txt"));
         int tests = 0;
         for (String code : blocks(Files.readString(testsPage), "java")) {
@@ -103,22 +102,18 @@ final class UserProjects {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** Returns the README's dependencies, without the closing tag. */
-    private static String dependencies(String readme) {
-        String dependencies = block(readme, "xml", "<dependencyManagement>");
-        return dependencies.substring(0, dependencies.lastIndexOf("</dependencies>"));
-    }
-
     /**
-     * Returns the tutorial's POM with the given dependencies and the testing guide's build section, excluding the
+     * Returns the tutorial's POM with the given dependencies and the testing guide's BOM and build section, excluding the
      * container tests.
      */
     private String buildFile(String dependencies) throws IOException {
         String file = block(Files.readString(source.resolve("docs/tutorials/first-lock.md")), "xml", "<project");
         String excludes = "<configuration><excludes><exclude>*InContainersTest</exclude></excludes></configuration>";
-        String build = block(Files.readString(testsPage), "xml", "<build>");
-        return file.substring(0, file.indexOf("<dependencyManagement>")) + dependencies + "</dependencies>"
-                + build.replace("</plugin>", excludes + "</plugin>") + "</project>";
+        String guide = Files.readString(testsPage);
+        String bom = block(guide, "xml", "<dependencyManagement>");
+        String build = block(guide, "xml", "<build>");
+        return file.substring(0, file.indexOf("<dependencyManagement>")) + bom + "<dependencies>" + dependencies
+                + "</dependencies>" + build.replace("</plugin>", excludes + "</plugin>") + "</project>";
     }
 
     /** Returns the imports that an IDE adds to a snippet. */
@@ -152,6 +147,6 @@ final class UserProjects {
 
     private void write(Path file, String text) throws IOException {
         Files.createDirectories(file.getParent());
-        Files.writeString(file, BOM_VERSION.matcher(text).replaceAll(found -> found.group(1) + version));
+        Files.writeString(file, VERSION.matcher(text).replaceAll(found -> found.group(1) + version));
     }
 }
