@@ -77,7 +77,7 @@ class LeadershipIT extends RecipeSuite {
         return closing(LeaderLatch.on(client, path, options));
     }
 
-    /** Field report CURATOR-537: the latch had no value that could serve as a fencing token. */
+    /** CURATOR-537: the latch had no value that could serve as a fencing token. */
     @ParameterizedTest
     @OnBackEnds(ensembles = true)
     void leadsInTurnWithGrowingTokens(BackEnd kind) throws Exception {
@@ -217,7 +217,7 @@ class LeadershipIT extends RecipeSuite {
         assertThat(get(leadership.ended())).isEqualTo(EndReason.UNHEALTHY);
     }
 
-    /** Field report CURATOR-171 and similar ones: a latch did not notice that its node was deleted. */
+    /** CURATOR-171 and similar ones: a latch did not notice that its node was deleted. */
     @ParameterizedTest
     @OnBackEnds
     void aDeletedNodeEndsTheLeadershipAndTheLatchTakesPartAgain(BackEnd kind) throws Exception {
@@ -234,7 +234,7 @@ class LeadershipIT extends RecipeSuite {
         assertThat(diary.terms()).containsExactly("elected", "revoked NODE_DELETED");
     }
 
-    /** Field report CURATOR-724: a latch did not recover when its parent was deleted while it was disconnected. */
+    /** CURATOR-724: a latch did not recover when its parent was deleted while it was disconnected. */
     @ParameterizedTest
     @OnBackEnds
     void recoversWhenTheParentIsDeletedWhileDisconnected(BackEnd kind) throws Exception {
@@ -294,7 +294,7 @@ class LeadershipIT extends RecipeSuite {
         assertThat(diary.entries()).containsOnlyOnce("elected");
     }
 
-    /** Field reports CURATOR-498, 620, 652, 653 and 696: two leaders after sessions were lost. */
+    /** CURATOR-498, 620, 652, 653 and 696: two leaders after sessions were lost. */
     @ParameterizedTest
     @OnBackEnds
     @Tag("extended")
@@ -326,7 +326,7 @@ class LeadershipIT extends RecipeSuite {
         assertThat(first.isLeader()).isFalse();
     }
 
-    /** Field reports CURATOR-644 and 645: two latches that kept reconnecting prevented each other from leading. */
+    /** CURATOR-644 and 645: two latches that kept reconnecting prevented each other from leading. */
     @ParameterizedTest
     @OnBackEnds
     @Timeout(LONG_VARIANT_SECONDS)
@@ -545,7 +545,7 @@ class LeadershipIT extends RecipeSuite {
         leading.decrementAndGet();
     }
 
-    /** Field reports CURATOR-518 and 671: a selector whose task was interrupted took part in no further election. */
+    /** CURATOR-518 and 671: a selector whose task was interrupted took part in no further election. */
     @ParameterizedTest
     @OnBackEnds(slow = true)
     @Timeout(LONG_VARIANT_SECONDS)

@@ -37,7 +37,7 @@ class LockFeaturesIT extends RecipeSuite {
     private static final Duration SOON = Duration.ofMillis(300);
 
     /**
-     * Field reports CURATOR-337 and CURATOR-24.2: stale ownership records made a thread release locks that it did not
+     * CURATOR-337 and CURATOR-24.2: stale ownership records made a thread release locks that it did not
      * hold.
      */
     @ParameterizedTest

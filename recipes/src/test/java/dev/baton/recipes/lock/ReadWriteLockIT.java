@@ -62,7 +62,7 @@ class ReadWriteLockIT extends RecipeSuite {
     }
 
     /**
-     * Field report CURATOR-621: after a downgrade, a waiting writer acquired the lock while the reader still held it.
+     * CURATOR-621: after a downgrade, a waiting writer acquired the lock while the reader still held it.
      */
     @ParameterizedTest
     @OnBackEnds(ensembles = true)

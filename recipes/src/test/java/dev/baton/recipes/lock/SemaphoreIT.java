@@ -84,7 +84,7 @@ class SemaphoreIT extends RecipeSuite {
         assertThat(two.lost()).isNotDone();
     }
 
-    /** Field report CURATOR-462: a permit stayed taken after the waiting thread was interrupted. */
+    /** CURATOR-462: a permit stayed taken after the waiting thread was interrupted. */
     @ParameterizedTest
     @OnBackEnds
     void givingUpInAnyWayLeavesNothing(BackEnd kind) throws Exception {
@@ -116,7 +116,7 @@ class SemaphoreIT extends RecipeSuite {
         assertHeld(held);
     }
 
-    /** Field report CURATOR-75: waiting clients did not notice a larger limit. */
+    /** CURATOR-75: waiting clients did not notice a larger limit. */
     @ParameterizedTest
     @OnBackEnds
     void aChangedLimitReachesWaiters(BackEnd kind) throws Exception {
@@ -379,7 +379,7 @@ class SemaphoreIT extends RecipeSuite {
         assertThat(get(semaphore.permitsTakenAsync())).isZero();
     }
 
-    /** Field reports CURATOR-315 and CURATOR-335: permits leaked when a connection broke during the acquisition. */
+    /** CURATOR-315 and CURATOR-335: permits leaked when a connection broke during the acquisition. */
     @ParameterizedTest
     @OnBackEnds
     void noPermitLeaksWhileLinksBreak(BackEnd kind) throws Exception {

@@ -59,7 +59,7 @@ class ContentionInterleavingsTest {
                 .isGreaterThan(1_000);
     }
 
-    /** Field reports CURATOR-211 and KAZOO-650: readers miscounted, or blocked writers forever. */
+    /** CURATOR-211 and KAZOO-650: readers miscounted, or blocked writers forever. */
     @Test
     void readersAndWritersWithoutFaults() {
         for (String letters : List.of("WRW", "RWR", "RRW", "WRR", "WWR", "RWRR")) {
@@ -75,7 +75,7 @@ class ContentionInterleavingsTest {
                 .isGreaterThan(10_000);
     }
 
-    /** Field report CURATOR-621: the writers behind a downgraded writer did not see it. */
+    /** CURATOR-621: the writers behind a downgraded writer did not see it. */
     @Test
     void aWriterBecomesAReaderWhileOthersWait() {
         for (String letters : List.of("WW", "WR", "WWR", "WRW")) {

@@ -185,7 +185,7 @@ class ContentionMachineTest {
                 .containsExactly(new CreateNode(4, FIRST_ID, null), new ListChildren(5, false));
     }
 
-    /** Field reports CURATOR-45, 18, 79: the server created the node, and the client received no reply. */
+    /** CURATOR-45, 18, 79: the server created the node, and the client received no reply. */
     @Test
     void aNodeOfUnknownCreationIsAdopted() {
         start();
@@ -205,7 +205,7 @@ class ContentionMachineTest {
                 .containsExactly(new CreateNode(4, SECOND_ID, null), new ListChildren(5, false));
     }
 
-    /** Field report KAZOO-732: a caller gave up while the create was in flight, and the znode was left behind. */
+    /** KAZOO-732: a caller gave up while the create was in flight, and the znode was left behind. */
     @Test
     void givingUpDuringTheCreationRemovesTheNodeAfterwards() {
         start();
@@ -224,7 +224,7 @@ class ContentionMachineTest {
         assertThat(tell(new Listed(3, List.of(BEFORE, OWN)))).containsExactly(new RemoveNode(4, OWN));
     }
 
-    /** Field report CURATOR-678: a release during a broken connection wedged the lock. */
+    /** CURATOR-678: a release during a broken connection wedged the lock. */
     @Test
     void aReleaseOutlastsBrokenConnections() {
         hold();
@@ -275,7 +275,7 @@ class ContentionMachineTest {
         assertThat(tell(new NodeSeen(4, 33, SESSION))).containsExactly(new HoldResumed());
     }
 
-    /** Field report CURATOR-498 and similar ones: the client mistook a znode of its previous session for its own. */
+    /** CURATOR-498 and similar ones: the client mistook a znode of its previous session for its own. */
     @Test
     void aNodeOfAnotherSessionOrCreationIsNotTheOwnOne() {
         hold();
@@ -330,7 +330,7 @@ class ContentionMachineTest {
         assertThat(tell(new SessionLost(0x9))).isEmpty();
     }
 
-    /** Field reports ETCD-19597 and 11456: a participant without a session continued to wait, or was admitted. */
+    /** ETCD-19597 and 11456: a participant without a session continued to wait, or was admitted. */
     @Test
     void aWaiterQueuesUpAgainUnderItsNewSession() {
         waitBehind(BEFORE);
@@ -344,7 +344,7 @@ class ContentionMachineTest {
         assertThat(tell(new Listed(6, List.of(OWN, SECOND_ID + "0000000009")))).contains(new WatchNode(8, OWN, false));
     }
 
-    /** Field reports KAZOO-282 and 170: a participant missed an event while it was disconnected, and waited forever. */
+    /** KAZOO-282 and 170: a participant missed an event while it was disconnected, and waited forever. */
     @Test
     void aWaiterLooksAgainAfterAReconnection() {
         waitBehind(BEFORE);
@@ -356,7 +356,7 @@ class ContentionMachineTest {
         assertThat(tell(new NodeMissing(6))).containsExactly(new Admitted(OWN, 33, SESSION));
     }
 
-    /** Field report CURATOR-171: an instance whose node was deleted continued as leader. */
+    /** CURATOR-171: an instance whose node was deleted continued as leader. */
     @Test
     void aHolderLosesADeletedNode() {
         hold();

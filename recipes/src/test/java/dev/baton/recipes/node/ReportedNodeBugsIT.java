@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests for bugs in znode recipes that were reported against other libraries and that no other suite covers. */
-class NodeFieldReportsIT extends RecipeSuite {
+class ReportedNodeBugsIT extends RecipeSuite {
     private Map<String, CompletableFuture<?>> callsOn(BatonClient client) {
         Map<String, CompletableFuture<?>> calls = new LinkedHashMap<>();
         calls.put("counter add", DistributedCounter.on(client, path).addAndGetAsync(1));

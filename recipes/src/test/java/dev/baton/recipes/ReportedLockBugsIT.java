@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests for recipe bugs that were reported against other libraries and that no other suite covers. */
-class FieldReportsIT extends RecipeSuite {
+class ReportedLockBugsIT extends RecipeSuite {
     /** KAZOO-732 and KAZOO-760: a non-blocking attempt left its znode behind if the connection broke during cleanup. */
     @ParameterizedTest
     @OnBackEnds
