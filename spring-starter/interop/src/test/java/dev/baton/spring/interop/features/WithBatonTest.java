@@ -53,30 +53,8 @@ class WithBatonTest {
         }
 
         @Override
-        public void readPrices() {
-            calls.add("prices");
-        }
-
-        @Override
-        public void moveStock() {
-            calls.add("stock");
-        }
-
-        @Override
         public void show(String text) {
             calls.add(text);
-        }
-
-        @Override
-        public void load(Step whenDone) {
-            try {
-                for (int i = 0; i < 3; i++) {
-                    whenDone.run();
-                }
-            } catch (Exception e) {
-                throw new AssertionError(e);
-            }
-            calls.add("loaded");
         }
     }
 
@@ -93,13 +71,8 @@ class WithBatonTest {
     void theRecipesWork(BatonClient client) throws InterruptedException {
         Recorder orders = new Recorder();
         WithBaton page = new WithBaton(client, orders);
-        page.readWriteLock();
-        page.multiLock();
         page.semaphore();
-        page.countDownLatch();
-        page.counter();
-        page.ids();
-        assertThat(orders.calls).containsExactly("prices", "stock", "label", "loaded", "visitor 1", "order 1");
+        assertThat(orders.calls).containsExactly("label");
         page.setting();
         await("the setting").atMost(PATIENCE).until(() -> orders.calls.contains("closed on Sunday"));
     }

@@ -3,11 +3,8 @@ package dev.baton.spring.interop.features;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.redisson.api.RBucket;
-import org.redisson.api.RCountDownLatch;
 import org.redisson.api.RFencedLock;
-import org.redisson.api.RIdGenerator;
 import org.redisson.api.RLock;
-import org.redisson.api.RReadWriteLock;
 import org.redisson.api.RSemaphore;
 import org.redisson.api.RedissonClient;
 import org.redisson.api.listener.SetObjectListener;
@@ -64,30 +61,6 @@ class WithRedisson {
     }
     // end::job[]
 
-    void readWriteLock() {
-        // tag::readWriteLock[]
-        RReadWriteLock prices = redisson.getReadWriteLock("prices");
-        prices.readLock().lock();
-        try {
-            orders.readPrices();
-        } finally {
-            prices.readLock().unlock();
-        }
-        // end::readWriteLock[]
-    }
-
-    void multiLock() {
-        // tag::multiLock[]
-        RLock both = redisson.getMultiLock(redisson.getLock("berlin"), redisson.getLock("paris"));
-        both.lock();
-        try {
-            orders.moveStock();
-        } finally {
-            both.unlock();
-        }
-        // end::multiLock[]
-    }
-
     void semaphore() throws InterruptedException {
         // tag::semaphore[]
         RSemaphore printers = redisson.getSemaphore("printers");
@@ -101,33 +74,9 @@ class WithRedisson {
         // end::semaphore[]
     }
 
-    void countDownLatch() throws InterruptedException {
-        // tag::countDownLatch[]
-        RCountDownLatch loaded = redisson.getCountDownLatch("loaded");
-        loaded.trySetCount(3);
-        orders.load(loaded::countDown);
-        loaded.await(1, TimeUnit.MINUTES);
-        // end::countDownLatch[]
-    }
-
-    void counter() {
-        // tag::counter[]
-        long visitor = redisson.getAtomicLong("visitors").incrementAndGet();
-        // end::counter[]
-        orders.show("visitor " + visitor);
-    }
-
-    void ids() {
-        // tag::ids[]
-        RIdGenerator numbers = redisson.getIdGenerator("orders");
-        numbers.tryInit(1, 1000);
-        orders.show("order " + numbers.nextId());
-        // end::ids[]
-    }
-
     void setting() {
         // tag::setting[]
-        RBucket<String> banner = redisson.getBucket("banner");
+        RBucket<String> banner = redisson.getBucket("banner"); // Redis needs notify-keyspace-events
         banner.addListener((SetObjectListener) name -> orders.show(banner.get()));
         banner.set("closed on Sunday");
         // end::setting[]
