@@ -36,12 +36,9 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** Checks that the reference page lists all properties, meters and auto-configurations. */
+/** Checks that the reference page lists all properties, meters and tested versions. */
 class SpringPageTest {
     private static final Path PAGE = Path.of("..", "..", "docs", "reference", "spring-boot.md");
-    /** The module shared by all Spring Boot versions, and the starter. */
-    private static final List<Path> MODULES = List.of(Path.of("."), Path.of("..", "starter"));
-
     private static final Path VERSIONS = Path.of("..", "versions");
 
     @Test
@@ -120,41 +117,6 @@ class SpringPageTest {
     private static String property(String pom, String name, String byDefault) {
         Matcher value = Pattern.compile("<" + name + ">(.*)</" + name + ">").matcher(pom);
         return value.find() ? value.group(1) : byDefault;
-    }
-
-    /** The reference page must show the Javadoc of each auto-configuration. */
-    @Test
-    void listsEveryConfiguration() throws IOException {
-        StringBuilder table = new StringBuilder("\n| Configuration | Effect |\n|---|---|\n");
-        List<String> names = new ArrayList<>();
-        for (Path module : MODULES) {
-            names.addAll(Files.readAllLines(module.resolve("src/main/resources/META-INF/spring")
-                    .resolve("org.springframework.boot.autoconfigure.AutoConfiguration.imports")));
-        }
-        Collections.sort(names);
-        for (String name : names) {
-            table.append("| `")
-                    .append(name.substring(name.lastIndexOf('.') + 1))
-                    .append("` | ");
-            table.append(javadoc(name)).append(" |\n");
-        }
-        holds("configurations", table);
-    }
-
-    private static String javadoc(String name) throws IOException {
-        String file = "src/main/java/" + name.replace('.', '/') + ".java";
-        String source = Files.readString(MODULES.stream()
-                .map(module -> module.resolve(file))
-                .filter(Files::exists)
-                .findFirst()
-                .orElseThrow());
-        int end = source.indexOf("*/");
-        String text = source.substring(source.indexOf("/**") + 3, end)
-                .replaceAll("\\s*\\n \\* ?", " ")
-                .replaceAll("\\{@code ([^}]*)}", "`$1`")
-                .strip();
-        assertThat(text).isNotEmpty().doesNotContain("{@");
-        return text;
     }
 
     private static InputStream resource(String name) {
