@@ -16,7 +16,7 @@ final class Instances implements AutoCloseable {
     private final Servers servers;
     private final Map<Application, List<ConfigurableApplicationContext>> running = new HashMap<>();
 
-    private record Application(Class<?> source, String property) {}
+    private record Application(Class<?> source, List<String> properties) {}
 
     @EnableAutoConfiguration
     static class Defaults {}
@@ -25,9 +25,9 @@ final class Instances implements AutoCloseable {
         this.servers = servers;
     }
 
-    /** Returns the instances of the application with the given bean and property, and starts them on first use. */
-    List<ConfigurableApplicationContext> of(Class<?> source, String property) {
-        var instances = running.computeIfAbsent(new Application(source, property), key -> new ArrayList<>());
+    /** Returns the instances of the application with the given bean and properties, and starts them on first use. */
+    List<ConfigurableApplicationContext> of(Class<?> source, String... properties) {
+        var instances = running.computeIfAbsent(new Application(source, List.of(properties)), key -> new ArrayList<>());
         while (instances.size() < PER_APPLICATION) {
             instances.add(new SpringApplicationBuilder(Defaults.class, source)
                     .web(WebApplicationType.NONE)
@@ -37,9 +37,8 @@ final class Instances implements AutoCloseable {
                             "spring.application.name=bank",
                             "spring.main.banner-mode=off",
                             "spring.datasource.url=" + servers.postgres(),
-                            "baton.connect-string=" + servers.zooKeeper(),
-                            "baton.outbox.initialize-schema=always",
-                            property)
+                            "baton.connect-string=" + servers.zooKeeper())
+                    .properties(properties)
                     .run());
         }
         return instances;

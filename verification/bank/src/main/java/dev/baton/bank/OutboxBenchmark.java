@@ -116,7 +116,7 @@ final class OutboxBenchmark extends SpeedBenchmark<OutboxBenchmark.Contender, Ou
     @Override
     double measure(Instances instances, Contender contender, Load load) {
         var contexts = contender == Contender.BATON
-                ? instances.of(BatonWorker.class, "baton.outbox.enabled=true")
+                ? instances.of(BatonWorker.class, "baton.outbox.enabled=true", "baton.outbox.initialize-schema=always")
                 : instances.of(SchedulerWorker.class, "baton.enabled=false");
         Map<String, Long> handledNanos = new ConcurrentHashMap<>();
         var calls = new LongAdder();
