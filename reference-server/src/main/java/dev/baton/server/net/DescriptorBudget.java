@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
  * could not open its next log file and would stop. Not thread-safe.
  *
  * <p>Counting descriptors requires listing all of them, so this class recounts only after it has handed out half of the
- * free ones. While none is free, it counts at most ten times per second.
+ * free ones. While none is free, it counts at most ten times per second. All ports must therefore share one
+ * budget, or each would hand out the same descriptors.
  */
 public final class DescriptorBudget {
     /**
@@ -30,23 +31,23 @@ public final class DescriptorBudget {
     /** With more connections, listing the descriptors regularly would delay requests. */
     private static final int CHEAP_COUNT_MAX = 1_000;
 
-    private final int reserved;
     private final LongSupplier free;
     private final LongSupplier clock;
     private long admittedUnseen;
     private boolean refusing;
     private long countedNanos;
 
+    /** The descriptors that are free. Between two counts, it is up to date only while clients are being refused. */
+    private long freeCount;
+
     /** The descriptors that were not connections when {@link #used} last counted them. */
     private long otherCount;
 
-    /** @param reserved the number of descriptors to keep free */
-    public DescriptorBudget(int reserved) {
-        this(reserved, DescriptorBudget::freeDescriptors, System::nanoTime);
+    DescriptorBudget() {
+        this(DescriptorBudget::freeDescriptors, System::nanoTime);
     }
 
-    DescriptorBudget(int reserved, LongSupplier free, LongSupplier clock) {
-        this.reserved = reserved;
+    DescriptorBudget(LongSupplier free, LongSupplier clock) {
         this.free = free;
         this.clock = clock;
     }
@@ -58,10 +59,10 @@ public final class DescriptorBudget {
                 : Long.MAX_VALUE;
     }
 
-    /** Returns the number of descriptors at which connections are refused, or 0 if the platform does not tell. */
+    /** Returns the number of descriptors at which clients are refused, or 0 if the platform does not tell. */
     public long max() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                ? unix.getMaxFileDescriptorCount() - reserved
+                ? unix.getMaxFileDescriptorCount() - RESERVED_FROM_CLIENTS
                 : 0;
     }
 
@@ -74,25 +75,35 @@ public final class DescriptorBudget {
         return otherCount + connections;
     }
 
-    /** Returns whether a connection that was just accepted may be kept. */
-    public boolean admits() {
+    /**
+     * Returns whether a connection that was just accepted may be kept.
+     *
+     * @param reserved the number of descriptors that it must leave free
+     */
+    public boolean admits(int reserved) {
         if (admittedUnseen > 0) {
             admittedUnseen--;
             return true;
         }
         long now = clock.getAsLong();
-        if (refusing && now - countedNanos < RECOUNT_NANOS) {
-            return false;
+        if (!refusing || now - countedNanos >= RECOUNT_NANOS) {
+            countedNanos = now;
+            count();
         }
-        countedNanos = now;
-        long left = free.getAsLong() - reserved;
+        boolean admitted = freeCount >= reserved;
+        freeCount -= admitted ? 1 : 0;
+        return admitted;
+    }
+
+    private void count() {
+        freeCount = free.getAsLong();
+        long left = freeCount - RESERVED_FROM_CLIENTS;
         if (left < 0 && !refusing) {
-            LOG.warn("refusing connections, out of file descriptors (ulimit -n) reserved={}", reserved);
+            LOG.warn("refusing connections, out of file descriptors (ulimit -n) reserved={}", RESERVED_FROM_CLIENTS);
         } else if (left >= 0 && refusing) {
             LOG.info("accepting connections again, file descriptors are available");
         }
         refusing = left < 0;
         admittedUnseen = Math.max(0, left / 2);
-        return !refusing;
     }
 }

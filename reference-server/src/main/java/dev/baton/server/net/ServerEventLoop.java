@@ -46,6 +46,7 @@ public final class ServerEventLoop implements AutoCloseable {
     private final ChannelFactory<? extends ServerChannel> serverChannels;
     private final ChannelFactory<? extends SocketChannel> socketChannels;
     private final ClosedPorts closedPorts;
+    private final DescriptorBudget descriptors = new DescriptorBudget();
 
     /**
      * Creates an event loop from its parts. A simulation passes a loop that it runs itself, and its own channels.
@@ -191,6 +192,11 @@ public final class ServerEventLoop implements AutoCloseable {
             });
             return thread;
         };
+    }
+
+    /** Returns the file descriptor budget that the ports on this event loop share. Confined to the event loop. */
+    public DescriptorBudget descriptors() {
+        return descriptors;
     }
 
     /** Returns the event loop as a group, for use with Netty's bootstraps. */

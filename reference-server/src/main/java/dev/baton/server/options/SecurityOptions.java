@@ -50,7 +50,7 @@ public final class SecurityOptions {
             "netty.server.outstandingHandshake.limit",
             OptionType.propertyInts(-1, 1_000_000, "handshakes"),
             1_000,
-            "Maximum number of concurrent TLS handshakes. The server closes further connections. 0"
+            "Maximum number of concurrent TLS handshakes. A further one evicts an idle one, or is refused. 0"
                     + " and -1 mean no limit, which is Apache ZooKeeper's default.");
 
     // Client authentication

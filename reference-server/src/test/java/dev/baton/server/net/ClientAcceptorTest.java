@@ -319,6 +319,25 @@ class ClientAcceptorTest {
         }
     }
 
+    @Test
+    void idleConnectionsKeepNoProbeOutAndGiveNoClientAPlaceBeyondTheLimit() throws IOException {
+        server = BatonServer.start(TestServers.options(dir).with(OptionTable.MAX_CNXNS, 1));
+        List<RawClient> idle = new ArrayList<>();
+        try (RawClient slow = new RawClient(server.clientPort())) {
+            for (int i = 0; i < 20; i++) {
+                idle.add(new RawClient(server.clientPort()));
+            }
+
+            assertThat(srvr()).contains("Mode: standalone");
+            assertTurnedAway();
+            assertThat(slow.handshake(0, new byte[16], 30_000).sessionId()).isNotZero();
+        } finally {
+            for (RawClient client : idle) {
+                client.close();
+            }
+        }
+    }
+
     private boolean isServed() {
         try (RawClient client = RawClient.session(server.clientPort())) {
             return client.call(new Exists.Request("/", false)).header().err() == 0;

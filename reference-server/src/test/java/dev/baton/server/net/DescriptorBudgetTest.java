@@ -15,7 +15,6 @@ class DescriptorBudgetTest {
     private long nanos;
     private int counted;
     private final DescriptorBudget budget = new DescriptorBudget(
-            RESERVED,
             () -> {
                 counted++;
                 return free;
@@ -42,12 +41,28 @@ class DescriptorBudgetTest {
         assertThat(accept()).isTrue();
     }
 
+    @Test
+    void membersMayUseHalfOfWhatClientsLeave() {
+        assertThat(accept(DescriptorBudget.RESERVED_FROM_MEMBERS)).isTrue();
+        while (accept()) {
+            nanos += 1_000;
+        }
+        while (accept(DescriptorBudget.RESERVED_FROM_MEMBERS)) {
+            nanos += 10_000_000;
+        }
+        assertThat(free).isEqualTo(DescriptorBudget.RESERVED_FROM_MEMBERS);
+    }
+
+    private boolean accept() {
+        return accept(RESERVED);
+    }
+
     /**
      * Accepts a connection. It takes a file descriptor before the budget is checked, and releases it if it is rejected.
      */
-    private boolean accept() {
+    private boolean accept(int reserved) {
         free--;
-        boolean stays = budget.admits();
+        boolean stays = budget.admits(reserved);
         free += stays ? 0 : 1;
         return stays;
     }

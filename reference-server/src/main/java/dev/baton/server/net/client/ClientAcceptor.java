@@ -8,6 +8,7 @@ import dev.baton.server.health.Limit;
 import dev.baton.server.net.DescriptorBudget;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.FrameBuffer.SharedArray;
+import dev.baton.server.net.HandshakeProgress;
 import dev.baton.server.net.ListeningSocket;
 import dev.baton.server.net.LocalConnections;
 import dev.baton.server.net.NameLookup;
@@ -22,6 +23,7 @@ import dev.baton.server.statemachine.RemoteClient;
 import dev.baton.server.statemachine.Server;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -31,6 +33,7 @@ import io.netty.util.AttributeKey;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +41,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,10 +70,14 @@ public final class ClientAcceptor {
     private final ClientLimits limits;
     private final FourLetterWords words;
     private final RefusalCounter refusals;
-    private final DescriptorBudget descriptors = new DescriptorBudget(DescriptorBudget.RESERVED_FROM_CLIENTS);
+    private final DescriptorBudget descriptors;
     private final SharedArray sharedArray = new SharedArray();
     private final Map<InetAddress, Integer> perAddress = new HashMap<>();
     private final Set<SocketChannel> channels = new LinkedHashSet<>();
+
+    /** The connections that have sent neither a session request nor a four-letter word, oldest first. */
+    private final Map<Channel, PendingConnection> evictable = new LinkedHashMap<>();
+
     private final ListeningSocket socket;
     private final ListeningSocket secureSocket;
     private final @Nullable TlsHandshakeLimiter handshakes;
@@ -90,6 +98,7 @@ public final class ClientAcceptor {
             ClientSecurity security) {
         this.driver = driver;
         this.refusals = new RefusalCounter(limit -> driver.input(server -> server.limitRefused(limit)));
+        this.descriptors = eventLoop.descriptors();
         this.limits = limits;
         this.words = words;
         ClientSecurity.Tls spoken = security.tls();
@@ -182,8 +191,11 @@ public final class ClientAcceptor {
             return;
         }
         InetAddress address = remote.getAddress();
-        RefusalReason full = descriptors.admits() ? limitReachedBy(address) : RefusalReason.DESCRIPTORS;
-        if (full != null && (!LocalConnections.isLocal(channel) || probeCount >= PROBES_MAX)) {
+        RefusalReason full = limitReachedBy(address);
+        if (full == null && !descriptors.admits(DescriptorBudget.RESERVED_FROM_CLIENTS) && !evict(false)) {
+            full = RefusalReason.DESCRIPTORS;
+        }
+        if (full != null && !(LocalConnections.isLocal(channel) && (probeCount < PROBES_MAX || evict(true)))) {
             refuse(channel, full, remote);
             return;
         }
@@ -191,9 +203,36 @@ public final class ClientAcceptor {
         perAddress.merge(address, 1, Integer::sum);
         probeCount += full == null ? 0 : 1;
         PendingConnection connection = new PendingConnection(channel, remote, driver.nanoTime(), full);
+        evictable.put(channel, connection);
         channel.config().setRecvByteBufAllocator(connection.reads);
         channel.closeFuture().addListener(closed -> forget(connection));
         channel.pipeline().addLast(tlsDetectorFor(connection, secure));
+    }
+
+    /**
+     * Closes a connection whose handshake is not advancing, and returns whether there was one.
+     *
+     * @param probe whether it must be one of the extra connections for probes, or must not. A client that took the place
+     *     of a probe would keep one of the reserved descriptors
+     */
+    private boolean evict(boolean probe) {
+        Stream<PendingConnection> candidates =
+                evictable.values().stream().filter(connection -> (connection.probeOnly != null) == probe);
+        PendingConnection evicted = HandshakeProgress.leastAdvanced(
+                candidates::iterator, connection -> TlsDetector.progressOf(connection.channel));
+        if (evicted == null) {
+            return false;
+        }
+        evictable.remove(evicted.channel);
+        RefusalReason reason = Objects.requireNonNullElse(evicted.probeOnly, RefusalReason.DESCRIPTORS);
+        refusals.add(reason, evicted.remote, "evicted, because its handshake is not advancing");
+        evicted.channel.close();
+        return true;
+    }
+
+    /** Protects a connection from eviction, because its first request has arrived. */
+    void keep(Channel channel) {
+        evictable.remove(channel);
     }
 
     /** Returns the limit that another connection from this address would exceed, or null. */
@@ -267,6 +306,7 @@ public final class ClientAcceptor {
 
     private void forget(PendingConnection connection) {
         channels.remove(connection.channel);
+        evictable.remove(connection.channel);
         probeCount -= connection.probeOnly == null ? 0 : 1;
         perAddress.computeIfPresent(connection.remote.getAddress(), (key, count) -> count == 1 ? null : count - 1);
     }

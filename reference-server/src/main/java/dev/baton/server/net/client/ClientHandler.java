@@ -428,6 +428,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
     }
 
     private void endHandshake() {
+        acceptor.keep(channel.channel());
         if (handshakeTimer != null) {
             handshakeTimer.cancel(false);
             handshakeTimer = null;

@@ -39,8 +39,7 @@ final class RefusalCounter {
         if (limit != null) {
             onLimit.accept(limit);
         }
-        // DescriptorBudget logs a shortage of descriptors itself.
-        if (reason != RefusalReason.DESCRIPTORS && limiter.tryPass(reason, peer, System.nanoTime())) {
+        if (limiter.tryPass(reason, peer, System.nanoTime())) {
             String more = cause.isEmpty() ? "" : " cause=" + cause;
             LOG.warn("connection refused reason={} client={} total={}{}", reason, peer, total, more);
         }

@@ -1,7 +1,9 @@
 package dev.baton.server.net.peer;
 
 import dev.baton.server.net.FrameBuffer;
+import dev.baton.server.net.HandshakeProgress;
 import dev.baton.server.net.ServerEventLoop;
+import dev.baton.server.net.tls.TlsDetector;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
@@ -132,6 +134,14 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         return login.hasBegun();
     }
 
+    /** Returns how far an anonymous connection has come with TLS, or without it, with the login. */
+    HandshakeProgress progress() {
+        HandshakeProgress tls = TlsDetector.progressOf(channel);
+        return tls == HandshakeProgress.SILENT && hasBegunLogin()
+                ? HandshakeProgress.afterWaiting(TimeUnit.NANOSECONDS.toMillis(network.nanoTime() - openedNanos))
+                : tls;
+    }
+
     /**
      * Checks the server ID in the first message, and refuses the connection if it cannot belong to that member.
      *
@@ -151,6 +161,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                             + ", see ssl.quorum.hostnameVerification");
             return false;
         }
+        network.anonymous.remove(this);
+        network.anonymous.expect(serverId, peerAddress());
         return true;
     }
 
@@ -297,6 +309,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     /** Closes the connection. The port reads nothing more from it, and gets {@link PeerPort#onClosed} later. */
     void close() {
         closed = true;
+        network.anonymous.remove(this);
         channel.close();
     }
 

@@ -71,6 +71,7 @@ public final class PeerNetwork implements PeerConnections {
 
     final ServerEventLoop eventLoop;
     final SharedArray sharedArray = new SharedArray();
+    final AnonymousConnections anonymous = new AnonymousConnections(this);
     final @Nullable PeerTls tls;
 
     /**

@@ -1,7 +1,6 @@
 package dev.baton.server.net.peer;
 
 import dev.baton.server.ensemble.EnsembleMember.Address;
-import dev.baton.server.net.DescriptorBudget;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.FrameBuffer;
 import dev.baton.server.net.ListeningSocket;
@@ -38,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  * {@link ElectionPort} and {@link QuorumPort} implement their protocols in {@link #read} and the {@code on*} callbacks.
  */
 abstract class PeerPort {
-    private static final int ANONYMOUS_MAX = 64;
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
     final PeerNetwork network;
@@ -48,7 +46,6 @@ abstract class PeerPort {
     final String name;
 
     private final PeerConnectionType type;
-    private final DescriptorBudget descriptors = new DescriptorBudget(DescriptorBudget.RESERVED_FROM_MEMBERS);
     private final Set<PeerConnection> open = new LinkedHashSet<>();
     private final SortedMap<Long, Attempt> attempts = new TreeMap<>();
 
@@ -131,19 +128,14 @@ abstract class PeerPort {
     // Connections
 
     private void accept(SocketChannel channel, String socketName) {
-        if (network.isClosed() || !descriptors.admits()) {
+        InetSocketAddress remote = channel.remoteAddress();
+        if (network.isClosed() || remote == null || !network.anonymous.makeRoomFor(channel, socketName)) {
             channel.close();
             return;
         }
-        long anonymous = open.stream()
-                .filter(other -> other.isAnonymous() && other.socketName.equals(socketName))
-                .count();
-        if (anonymous >= ANONYMOUS_MAX) {
-            network.refused(PeerRefusalReason.TOO_MANY, channel.remoteAddress(), anonymous + " say nothing");
-            channel.close();
-            return;
-        }
-        onAccepted(add(channel, PeerConnection.ANONYMOUS, socketName));
+        PeerConnection connection = add(channel, PeerConnection.ANONYMOUS, socketName);
+        network.anonymous.add(connection, remote.getAddress());
+        onAccepted(connection);
         if (network.tls != null) {
             network.tls.accept(channel);
         }
@@ -159,6 +151,7 @@ abstract class PeerPort {
     /** Removes a closed connection. */
     final void remove(PeerConnection connection) {
         open.remove(connection);
+        network.anonymous.remove(connection);
         if (!network.isClosed()) {
             onClosed(connection);
         }
@@ -349,6 +342,7 @@ abstract class PeerPort {
                     onFailure(this, "unknown host " + address.host());
                     return;
                 }
+                network.anonymous.expect(peer, found.getAddress());
                 new Bootstrap()
                         .group(network.eventLoop.group())
                         .channelFactory(network.eventLoop.socketChannels())

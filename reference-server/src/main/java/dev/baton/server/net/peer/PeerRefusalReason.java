@@ -10,7 +10,7 @@ public enum PeerRefusalReason {
     BAD_PACKET,
     /** The first message did not arrive in full before the timeout. */
     HANDSHAKE_TIMEOUT,
-    /** Too many connections have yet to send their first message. */
+    /** Too many connections have yet to finish their handshake, and this one comes from the host with the most. */
     TOO_MANY,
     /** A learner connected while this member was following another leader. */
     NOT_LEADING,

@@ -35,8 +35,12 @@ final class PeerTls {
         this.handshakeMillis = handshakeMillis;
         this.network = network;
         // Handshakes need no limit of their own, because each port already limits its anonymous connections.
-        this.handshakes =
-                new TlsHandshakeLimiter(settings.accepting(), 0, network.eventLoop.workerThreads("baton-peer-tls"));
+        // Those of members go first, so that a failover does not wait for the handshakes of strangers.
+        this.handshakes = new TlsHandshakeLimiter(
+                settings.accepting(),
+                0,
+                network.eventLoop.workerThreads("baton-peer-tls"),
+                network.anonymous::hasHostOfMember);
     }
 
     /**

@@ -1,10 +1,13 @@
 package dev.baton.server.net.tls;
 
+import dev.baton.server.net.HandshakeProgress;
 import dev.baton.server.net.ServerEventLoop;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
@@ -49,10 +52,33 @@ public final class TlsDetector extends ChannelDuplexHandler {
     private @Nullable Future<?> timer;
 
     private @Nullable ByteBuf held;
+    private @Nullable ChannelHandlerContext context;
+    private @Nullable HandshakeWork work;
 
     public TlsDetector(TlsHandshakeLimiter limiter, TlsPort port) {
         this.limiter = limiter;
         this.port = port;
+    }
+
+    /** Returns how far an accepted connection has come with TLS. A connection without TLS counts as silent. */
+    public static HandshakeProgress progressOf(Channel channel) {
+        return channel.pipeline().first() instanceof TlsDetector detector
+                ? detector.progress()
+                : HandshakeProgress.SILENT;
+    }
+
+    HandshakeProgress progress() {
+        if (work == null || !records.hasClientHello()) {
+            return HandshakeProgress.SILENT;
+        }
+        return work.isPending() ? HandshakeProgress.ACTIVE : HandshakeProgress.afterWaiting(work.peerMillis());
+    }
+
+    /** Closes a connection whose handshake has begun, and frees its place immediately. */
+    void evict() {
+        ChannelHandlerContext ctx = Objects.requireNonNull(context);
+        refuse(ctx, TlsRefusal.HANDSHAKE_LIMIT, "evicted, because its handshake is not advancing");
+        handshakeEnded(ctx);
     }
 
     @Override
@@ -91,7 +117,7 @@ public final class TlsDetector extends ChannelDuplexHandler {
         if (handshaking) {
             boolean paused = isPaused();
             handshaking = false;
-            limiter.end();
+            limiter.end(this);
             stopTimer();
             if (paused) {
                 ctx.channel().config().setAutoRead(true);
@@ -119,12 +145,22 @@ public final class TlsDetector extends ChannelDuplexHandler {
         }
         switch (state) {
             case UNDECIDED -> decide(ctx, read);
-            case WAITING -> hold(ctx, read);
-            case TLS -> pass(ctx, read);
+            case WAITING, TLS -> receive(ctx, read);
             case REFUSED -> read.release();
         }
         if (isPaused()) {
             ctx.channel().config().setAutoRead(false);
+        }
+    }
+
+    private void receive(ChannelHandlerContext ctx, ByteBuf read) {
+        if (!records.accept(read)) {
+            read.release();
+            refuse(ctx, TlsRefusal.RENEGOTIATION, "");
+        } else if (state == State.WAITING) {
+            hold(ctx, read);
+        } else {
+            ctx.fireChannelRead(read);
         }
     }
 
@@ -150,16 +186,18 @@ public final class TlsDetector extends ChannelDuplexHandler {
                 read.release();
                 refuse(ctx, TlsRefusal.NOT_TLS, "");
             }
-        } else if (!limiter.begin()) {
+        } else if (!limiter.begin(this)) {
             read.release();
             refuse(ctx, TlsRefusal.HANDSHAKE_LIMIT, "");
         } else {
             handshaking = true;
             state = State.WAITING;
-            hold(ctx, read);
-            HandshakeWork work = limiter.workFor(ctx.channel());
-            work.createEngine(limiter.material()::engine, engine -> begin(ctx, work, engine));
-            watchHandshake(ctx, work, Math.min(HANDSHAKE_MILLIS_MAX, port.handshakeMillis()));
+            context = ctx;
+            HandshakeWork steps = limiter.workFor(ctx.channel());
+            work = steps;
+            receive(ctx, read);
+            steps.createEngine(limiter.material()::engine, engine -> begin(ctx, steps, engine));
+            watchHandshake(ctx, steps, Math.min(HANDSHAKE_MILLIS_MAX, port.handshakeMillis()));
         }
     }
 
@@ -192,17 +230,8 @@ public final class TlsDetector extends ChannelDuplexHandler {
                 .addAfter(ctx.name(), TLS, new TlsHandler(engine, work, 0))
                 .addAfter(TLS, null, new TlsHandshakeHandler(port, () -> handshakeEnded(ctx)));
         state = State.TLS;
-        pass(ctx, first);
+        ctx.fireChannelRead(first);
         ctx.fireChannelReadComplete();
-    }
-
-    private void pass(ChannelHandlerContext ctx, ByteBuf read) {
-        if (records.accept(read)) {
-            ctx.fireChannelRead(read);
-        } else {
-            read.release();
-            refuse(ctx, TlsRefusal.RENEGOTIATION, "");
-        }
     }
 
     private void refuse(ChannelHandlerContext ctx, TlsRefusal reason, String detail) {

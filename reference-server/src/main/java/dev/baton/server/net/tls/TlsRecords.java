@@ -3,9 +3,9 @@ package dev.baton.server.net.tls;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Detects renegotiation, that is, a second handshake on the same connection. TLS 1.2 lets a client begin one at any
- * time, and most of its cost is on the server. This class reads only the headers of the client's records, which are
- * never encrypted (RFC 8446, 5.1).
+ * Detects the end of the ClientHello, and renegotiation, that is, a second handshake on the same connection. TLS 1.2
+ * lets a client begin one at any time, and most of its cost is on the server. This class reads only the headers of the
+ * client's records and of its ClientHello, which are never encrypted (RFC 8446, 4 and 5.1).
  *
  * <p>After a client has sent ChangeCipherSpec, its handshake needs at most one more handshake record. With TLS 1.2,
  * that record ends the handshake. With TLS 1.3, it is the second hello, if the server has refused the key share of the
@@ -23,10 +23,16 @@ public final class TlsRecords {
     private static final int HEADER_BYTES = 5;
     private static final int LENGTH_HIGH = 3;
 
+    /** The header of a handshake message: one byte for the type, and three for the length. */
+    private static final int HELLO_HEADER_BYTES = 4;
+
     private int headerBytes;
     private int bodyBytes;
     private boolean cipherChanged;
     private int handshakesSince;
+    private boolean inHandshakeRecord;
+    private int helloBytes;
+    private int helloLength;
 
     /** Inspects received bytes without consuming them. Returns false if they start another handshake. */
     public boolean accept(ByteBuf read) {
@@ -35,6 +41,9 @@ public final class TlsRecords {
         while (at < end) {
             if (headerBytes == HEADER_BYTES && bodyBytes > 0) {
                 int skipped = Math.min(bodyBytes, end - at);
+                if (inHandshakeRecord && !hasClientHello()) {
+                    hello(read, at, skipped);
+                }
                 bodyBytes -= skipped;
                 at += skipped;
             } else if (!header(read.getUnsignedByte(at++))) {
@@ -42,6 +51,20 @@ public final class TlsRecords {
             }
         }
         return true;
+    }
+
+    /** Returns whether the first handshake message is complete. It can span several records. */
+    boolean hasClientHello() {
+        return helloBytes >= HELLO_HEADER_BYTES + helloLength;
+    }
+
+    private void hello(ByteBuf read, int at, int length) {
+        for (int i = 0; i < length && helloBytes + i < HELLO_HEADER_BYTES; i++) {
+            if (helloBytes + i > 0) {
+                helloLength = helloLength << Byte.SIZE | read.getUnsignedByte(at + i);
+            }
+        }
+        helloBytes += length;
     }
 
     private boolean header(int value) {
@@ -61,6 +84,7 @@ public final class TlsRecords {
     }
 
     private boolean type(int type) {
+        inHandshakeRecord = type == HANDSHAKE;
         if (type == CHANGE_CIPHER_SPEC) {
             cipherChanged = true;
         }

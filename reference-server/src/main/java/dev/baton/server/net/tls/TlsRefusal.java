@@ -11,7 +11,7 @@ public enum TlsRefusal {
      * in common.
      */
     HANDSHAKE,
-    /** Too many handshakes are in progress. */
+    /** Too many handshakes are in progress, and this one is either not advancing or the newest. */
     HANDSHAKE_LIMIT,
     /** The peer tried to renegotiate TLS on its connection. */
     RENEGOTIATION

@@ -70,6 +70,11 @@ abstract class PeerSuite {
         return kept(new TestPeer(settings)).accepting();
     }
 
+    TestPeer member(long self, PeerSecurity security) throws IOException {
+        return kept(new TestPeer(new PeerSettings(
+                self, members, 5_000, 5_000, HANDSHAKE_MILLIS, 5_000, PACKET_BYTES_MAX, false, false, security)));
+    }
+
     Socket call(int port) throws IOException {
         Socket socket = kept(new Socket(InetAddress.getLoopbackAddress(), port));
         socket.setSoTimeout((int) LIMIT.toMillis());

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Order(2) // This class is slow, so it starts early.
 class SecureConnectionsTest extends PeerSuite {
     private static final Path FILES = Path.of("src/test/resources/tls");
-    private static final PeerSecurity.Sasl LOGIN = sasl("secret", true);
+    static final PeerSecurity.Sasl LOGIN = sasl("secret", true);
 
     private static PeerSecurity.Sasl sasl(String password, boolean required) {
         return new PeerSecurity.Sasl(
@@ -66,13 +66,8 @@ class SecureConnectionsTest extends PeerSuite {
                 material, material, connects, admitsPlain, checksHost, checksHost, false, HANDSHAKE_MILLIS);
     }
 
-    private static PeerSecurity withTls(String key) {
+    static PeerSecurity withTls(String key) {
         return new PeerSecurity(tls(key, true, false, true), null);
-    }
-
-    private TestPeer member(long self, PeerSecurity security) throws IOException {
-        return kept(new TestPeer(new PeerSettings(
-                self, members, 5_000, 5_000, HANDSHAKE_MILLIS, 5_000, PACKET_BYTES_MAX, false, false, security)));
     }
 
     /** Sends votes and packets between members 1 and 3, in both directions. */

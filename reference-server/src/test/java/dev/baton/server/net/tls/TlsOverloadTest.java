@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.Principal;
 import java.security.PrivateKey;
@@ -52,15 +51,18 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests handshakes whose workers are busy. It uses NIO, which sees that a peer has left only while it is reading. */
+/** Tests handshakes at their limit, or whose workers are busy. It uses NIO, which sees that a peer has left only while it is reading. */
 @Timeout(60)
 class TlsOverloadTest {
     private static final Path FILES = Path.of("src/test/resources/tls");
     private static final long LONG_MILLIS = 60_000;
     private static final int WORKERS = 2;
+    private static final int HANDSHAKES_MAX = 3;
 
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final TlsHandshakeLimiter limiter = new TlsHandshakeLimiter(material(), 0, Thread::new);
+    private final List<Channel> ofMembers = new CopyOnWriteArrayList<>();
+    private final TlsHandshakeLimiter limiter =
+            new TlsHandshakeLimiter(material(), HANDSHAKES_MAX, Thread::new, ofMembers::contains);
     private final BlockingQueue<Channel> accepted = new LinkedBlockingQueue<>();
     private final List<Socket> sockets = new ArrayList<>();
     private final List<TlsRefusal> refusals = new CopyOnWriteArrayList<>();
@@ -160,13 +162,27 @@ class TlsOverloadTest {
     }
 
     private Socket sayHello(Channel port) throws IOException {
-        SSLEngine engine = clientContext().createSSLEngine();
-        engine.setUseClientMode(true);
-        ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-        engine.wrap(ByteBuffer.allocate(0), hello);
+        return send(port, ClientHellos.complete());
+    }
+
+    private Socket send(Channel port, byte... bytes) throws IOException {
         Socket socket = connect(port);
-        socket.getOutputStream().write(Arrays.copyOf(hello.array(), hello.position()));
+        socket.getOutputStream().write(bytes);
         return socket;
+    }
+
+    /** Sends the first bytes of a handshake, and returns the server's end once it has counted the handshake. */
+    private Channel begin(Channel port, byte... bytes) throws Exception {
+        int before = onLoop(limiter::count);
+        send(port, bytes);
+        soon().until(() -> onLoop(limiter::count) > before);
+        return accepted.take();
+    }
+
+    private boolean completesHandshake(Channel port) throws IOException {
+        SSLSocket client =
+                (SSLSocket) clientContext().getSocketFactory().createSocket(connect(port), "localhost", 0, true);
+        return client.getSession().isValid();
     }
 
     private void block() {
@@ -203,6 +219,21 @@ class TlsOverloadTest {
 
         soon().until(() -> steps.contains("newer"));
         assertThat(steps).containsExactly("older", "newer");
+    }
+
+    @Test
+    void theHandshakeOfAMemberGoesBeforeOlderOnes() throws Exception {
+        Channel stranger = listenWithDetector(LONG_MILLIS);
+        ofMembers.add(listenWithDetector(LONG_MILLIS));
+        occupyWorkers(stranger);
+        List<String> steps = new CopyOnWriteArrayList<>();
+        submit(onLoop(() -> limiter.workFor(stranger)), () -> steps.add("stranger"));
+        submit(onLoop(() -> limiter.workFor(ofMembers.get(0))), () -> steps.add("member"));
+
+        unblocked.release();
+
+        soon().until(() -> steps.contains("stranger"));
+        assertThat(steps).containsExactly("member", "stranger");
     }
 
     @Test
@@ -248,6 +279,43 @@ class TlsOverloadTest {
 
         sayHello(port);
         soon().until(() -> refusals.contains(TlsRefusal.TIMEOUT));
+    }
+
+    @Test
+    void atTheLimitTheOldestHandshakeWithoutAClientHelloMakesRoom() throws Exception {
+        Channel port = listenWithDetector(LONG_MILLIS);
+        byte[] hello = ClientHellos.complete();
+        Channel complete = begin(port, hello);
+        Channel almostComplete = begin(port, Arrays.copyOf(hello, hello.length - 1));
+        Channel oneByte = begin(port, hello[0]);
+
+        assertThat(completesHandshake(port)).isTrue();
+
+        assertThat(List.of(complete, almostComplete, oneByte))
+                .extracting(Channel::isOpen)
+                .containsExactly(true, false, true);
+        assertThat(refusals).containsExactly(TlsRefusal.HANDSHAKE_LIMIT);
+    }
+
+    @Test
+    @Tag("extended")
+    void handshakesMakeRoomOnlyAfterWaitingTwoSecondsForTheirPeers() throws Exception {
+        Channel port = listenWithDetector(LONG_MILLIS);
+        occupyWorkers(port);
+        List<Channel> waiting = new ArrayList<>();
+        for (int i = 0; i < HANDSHAKES_MAX; i++) {
+            waiting.add(begin(port, ClientHellos.complete()));
+        }
+        // The time that they wait for the server does not count.
+        loop.schedule(() -> {}, 2_100, TimeUnit.MILLISECONDS).get();
+        assertThat(completesHandshake(port)).isFalse();
+
+        long start = System.nanoTime();
+        unblocked.release(WORKERS);
+        soon().pollInterval(Duration.ofMillis(100)).until(() -> completesHandshake(port));
+
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(1_900));
+        assertThat(waiting).filteredOn(Channel::isOpen).hasSize(HANDSHAKES_MAX - 1);
     }
 
     enum Ending {

@@ -43,4 +43,25 @@ class TlsRecordsTest {
             assertThat(accepted).as(what + ", cut every " + step).isEqualTo(good);
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "3, 1000", "1000, 1", "1000, 1000"})
+    void aClientHelloIsCompleteOnlyWithItsLastByte(int recordBytes, int readBytes) {
+        ByteBuf hello = Unpooled.buffer().writeByte(1).writeMedium(300).writeZero(300);
+        ByteBuf all = Unpooled.buffer();
+        while (hello.isReadable()) {
+            int length = Math.min(recordBytes, hello.readableBytes());
+            all.writeByte(TlsRecords.HANDSHAKE).writeShort(0x0303).writeShort(length);
+            all.writeBytes(hello, length);
+        }
+        TlsRecords records = new TlsRecords();
+
+        while (all.readableBytes() > 1) {
+            records.accept(all.readSlice(Math.min(readBytes, all.readableBytes() - 1)));
+            assertThat(records.hasClientHello()).isFalse();
+        }
+        records.accept(all);
+
+        assertThat(records.hasClientHello()).isTrue();
+    }
 }

@@ -1,15 +1,20 @@
 package dev.baton.integration.abuse;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.baton.data.Acl;
 import dev.baton.data.ErrorCode;
 import dev.baton.integration.harness.RawConnection;
+import dev.baton.server.PortReservation;
 import dev.baton.testing.harness.ServerLogs;
 import dev.baton.testing.harness.ServerProduct;
 import dev.baton.testing.harness.ServerSettings;
 import dev.baton.testing.harness.ServerUnderTest;
 import dev.baton.wire.op.Create;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -39,36 +44,77 @@ class IdleConnectionsIT {
         silent.forEach(RawConnection::close);
     }
 
+    private static ServerSettings settings() {
+        return ServerSettings.forSuites()
+                .withConfig("snapCount", String.valueOf(SNAP_COUNT))
+                .withConfig("handshakeTimeout", "120000")
+                .inOwnProcess();
+    }
+
+    private void flood(int port) {
+        for (int i = 0; i < CONNECTIONS; i++) {
+            silent.add(RawConnection.open(port));
+        }
+    }
+
+    private static void assertRollsItsLog(ServerUnderTest server, RawConnection writer) {
+        long logFiles = logFiles(server);
+        for (int i = 0; i < 4 * SNAP_COUNT; i++) {
+            assertThat(writer.call(new Create.Request("/n" + i, new byte[0], Acl.OPEN, 0))
+                            .error())
+                    .isEqualTo(ErrorCode.OK);
+        }
+        assertThat(logFiles(server)).as("log files").isGreaterThan(logFiles);
+    }
+
     /** Regression: the server once had no file descriptor left for its next log file, and stopped. */
     @Test
-    void silentConnectionsLeaveDescriptorsForTheLog() {
-        ServerSettings settings = ServerSettings.forSuites()
-                .withConfig("snapCount", String.valueOf(SNAP_COUNT))
-                .inOwnProcess();
-        try (ServerUnderTest server = ServerProduct.BATON.server(settings).startWithDescriptors(DESCRIPTORS);
+    void silentConnectionsLeaveDescriptorsForTheLogAndMakeRoomForClients() {
+        try (ServerUnderTest server = ServerProduct.BATON.server(settings()).startWithDescriptors(DESCRIPTORS);
                 RawConnection writer = RawConnection.session(server)) {
             int logBefore = server.log().length();
-            for (int i = 0; i < CONNECTIONS; i++) {
-                silent.add(RawConnection.open(server.port()));
-            }
-            long logFiles = logFiles(server);
-            for (int i = 0; i < 4 * SNAP_COUNT; i++) {
-                assertThat(writer.call(new Create.Request("/n" + i, new byte[0], Acl.OPEN, 0))
-                                .error())
-                        .isEqualTo(ErrorCode.OK);
-            }
-            assertThat(logFiles(server)).as("log files").isGreaterThan(logFiles);
+            flood(server.port());
+
+            RawConnection.session(server).close();
+
+            assertRollsItsLog(server, writer);
             assertThat(server.log()
                             .substring(logBefore)
                             .lines()
                             .filter(line -> line.contains(" WARN "))
-                            // Ignore the warnings that a busy machine causes: handshake timeouts of the idle
-                            // connections, and slow disk writes.
-                            .filter(line -> !line.matches(".*(HANDSHAKE_TIMEOUT|slow write|slow sync).*")))
+                            // A busy machine causes slow disk writes.
+                            .filter(line -> !line.matches(".*(slow write|slow sync).*")))
                     .as("warnings")
-                    .singleElement()
-                    .asString()
-                    .contains("out of file descriptors");
+                    .satisfiesExactly(
+                            line -> assertThat(line).contains("out of file descriptors"),
+                            line -> assertThat(line).contains("reason=DESCRIPTORS client=/127.0.0.1:"));
+        }
+    }
+
+    @Test
+    void silentConnectionsOnAllPortsLeaveDescriptorsForTheLog() throws IOException {
+        try (PortReservation quorum = PortReservation.open();
+                PortReservation election = PortReservation.open()) {
+            ServerSettings member = settings()
+                    .withConfig("standaloneEnabled", "false")
+                    .withConfig("server.1", "127.0.0.1:" + quorum.port() + ":" + election.port());
+            Files.writeString(Files.createDirectories(member.dataDir()).resolve("myid"), "1");
+            try (ServerUnderTest server = ServerProduct.BATON.server(member).startWithDescriptors(DESCRIPTORS);
+                    RawConnection writer = RawConnection.session(server)) {
+                // The server now counts its descriptors, at a time when many are free.
+                silent.add(RawConnection.open(quorum.port()));
+                silent.add(RawConnection.open(election.port()));
+                flood(server.port());
+                await().atMost(Duration.ofSeconds(60)).until(() -> server.log().contains("out of file descriptors"));
+                flood(quorum.port());
+                flood(election.port());
+                // The server closes this one when it has accepted all the others.
+                try (RawConnection last = RawConnection.open(election.port())) {
+                    last.connect(RawConnection.newSession(30_000));
+                }
+
+                assertRollsItsLog(server, writer);
+            }
         }
     }
 

@@ -35,10 +35,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -369,24 +372,43 @@ class TlsPortIT {
     }
 
     @Test
-    void moreHandshakesThanMayBeUnderWayAreTurnedAway() throws IOException {
-        BatonServer narrow = start(secureOnly(dir).with(SecurityOptions.HANDSHAKES_MAX, 1));
-        try (TlsSocket stalled = TlsSocket.plain(narrow.secureClientPort())) {
-            stalled.send(new byte[] {22, 3, 1, 2, 0});
-            // The server counts a connection once its first byte has arrived, so wait until it rejects a further
-            // connection.
-            await("the limit").atMost(LONG).until(() -> {
-                try (TlsSocket other = TlsSocket.connect(narrow.secureClientPort())) {
-                    return false;
-                } catch (IOException e) {
-                    return true;
-                }
-            });
+    void stalledHandshakesAtTheLimitKeepNoClientOut() throws Exception {
+        BatonServer narrow = start(secureOnly(dir).with(SecurityOptions.HANDSHAKES_MAX, 10));
+        try (TlsSocket connected = TlsSocket.connect(narrow.secureClientPort())) {
+            List<TlsSocket> stalled = stalled(narrow, 100);
+            try {
+                assertThat(subjectShownBy(narrow)).isEqualTo("CN=server");
+                assertThat(connected.ask("srvr")).contains("tls-handshakes-at-limit");
+            } finally {
+                close(stalled);
+            }
         }
-        await("room again")
-                .atMost(LONG)
-                .ignoreExceptions()
-                .untilAsserted(() -> assertThat(subjectShownBy(narrow)).isEqualTo("CN=server"));
+    }
+
+    /** If each newcomer evicted the oldest handshake, none would ever finish. */
+    @Test
+    void aFleetOfTenTimesTheLimitConnects() throws Exception {
+        BatonServer narrow = start(secureOnly(dir).with(SecurityOptions.HANDSHAKES_MAX, 100));
+        CountDownLatch ready = new CountDownLatch(1_000);
+        Callable<String> client = () -> {
+            ready.countDown();
+            ready.await();
+            return await().pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(500))
+                    .atMost(Duration.ofSeconds(150))
+                    .dontCatchUncaughtExceptions()
+                    .ignoreExceptions()
+                    .until(() -> subjectShownBy(narrow), "CN=server"::equals);
+        };
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<String> connected : threads.invokeAll(Collections.nCopies(1_000, client))) {
+                assertThat(connected.get()).isEqualTo("CN=server");
+            }
+        } finally {
+            threads.shutdownNow();
+        }
     }
 
     @Test
