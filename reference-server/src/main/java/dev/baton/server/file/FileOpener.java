@@ -25,9 +25,6 @@ public interface FileOpener {
     /** An opener for the real file system. */
     FileOpener REAL = FileChannel::open;
 
-    /** A disk with less space counts as full, because the free space varies and a file system needs some for itself. */
-    long FREE_BYTES_MIN = 16L << 20;
-
     /** Opens a file for writing or syncing. */
     FileChannel open(Path path, OpenOption... options) throws IOException;
 
@@ -150,24 +147,13 @@ public interface FileOpener {
         return dir.toFile().getUsableSpace();
     }
 
-    /** Returns whether the disk of this directory, which need not exist yet, has run out of space or inodes. */
-    default boolean isFull(Path dir) {
-        Path existing = dir.toAbsolutePath();
-        while (!exists(existing) && existing.getParent() != null) {
-            existing = existing.getParent();
-        }
-        if (totalBytes(existing) == 0 || !Files.isDirectory(existing) || !Files.isWritable(existing)) {
-            return false;
-        }
-        if (freeBytes(existing) < FREE_BYTES_MIN) {
-            return true;
-        }
-        // Java cannot count the free inodes.
+    /** Returns whether a file can be created in this directory, by trying it. */
+    default boolean canCreateFileIn(Path dir) {
         try {
-            Files.delete(Files.createTempFile(existing, "baton-probe", null));
-            return false;
-        } catch (IOException e) {
+            Files.delete(Files.createTempFile(dir, "baton-probe", null));
             return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 }

@@ -205,12 +205,10 @@ class FileStorageTest {
 
         assertThat(recorder.failures)
                 .singleElement()
-                .satisfies(
-                        e -> assertThat(e)
-                                .hasMessage(
-                                        "The server cannot use " + dir.resolve("version-2")
-                                                + ": java.io.IOException: Auf dem Gerät ist kein Speicherplatz mehr verfügbar."
-                                                + " Free up disk space or inodes (check with df -h and df -i), then restart the server."));
+                .satisfies(e -> assertThat(e)
+                        .hasMessage("The server cannot use " + dir.resolve("version-2")
+                                + ": java.io.IOException: Auf dem Gerät ist kein Speicherplatz mehr verfügbar."
+                                + " Free up disk space (check with df -h), then restart the server."));
         assertThat(recorder.persisted).endsWith(3L);
         assertThat(Disks.recover(dir).lastZxid()).isEqualTo(3);
     }

@@ -94,14 +94,23 @@ class BatonServerMainTest {
     /** A full disk must not cause exit code 4, since systemd does not restart a server that exits with it. */
     @Test
     void aStartOnAFullDiskExitsWithOne() {
-        assertThat(BatonServerMain.exitCodeOf(failureToStart(0))).isEqualTo(1);
-        assertThat(BatonServerMain.exitCodeOf(failureToStart(Long.MAX_VALUE))).isEqualTo(4);
+        assertThat(BatonServerMain.exitCodeOf(failureToStart(0, false))).isEqualTo(1);
+        assertThat(BatonServerMain.exitCodeOf(failureToStart(Long.MAX_VALUE, true)))
+                .isEqualTo(4);
         assertThat(BatonServerMain.exitCodeOf(new StorageException("The log is damaged")))
                 .isEqualTo(4);
     }
 
+    @Test
+    void aDiskWithFreeSpaceThatCreatesNoFileMayBeFailing() {
+        StorageException failure = failureToStart(Long.MAX_VALUE, false);
+
+        assertThat(failure.getMessage()).contains("kernel log", "inodes").doesNotContain("Free up");
+        assertThat(BatonServerMain.exitCodeOf(failure)).isEqualTo(1);
+    }
+
     /** Returns how the storage fails on a disk that has this much space and refuses writes. */
-    private StorageException failureToStart(long freeBytes) {
+    private StorageException failureToStart(long freeBytes, boolean createsFiles) {
         FileOpener disk = new FileOpener() {
             @Override
             public FileChannel open(Path path, OpenOption... options) throws IOException {
@@ -111,6 +120,11 @@ class BatonServerMainTest {
             @Override
             public long freeBytes(Path directory) {
                 return freeBytes;
+            }
+
+            @Override
+            public boolean canCreateFileIn(Path directory) {
+                return createsFiles;
             }
         };
         FileStorage storage = new FileStorage(FileStorageOptions.in(dir), mock(StorageListener.class), disk);
