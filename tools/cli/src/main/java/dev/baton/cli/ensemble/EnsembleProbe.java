@@ -54,7 +54,7 @@ public final class EnsembleProbe {
         return new ServerQueries(baton, false).srvr(server);
     }
 
-    /** Returns why a server does not give this machine a session, or null if it does. */
+    /** Returns why a server does not let this machine open a session and read, or null if it does. */
     public static @Nullable Problem trySession(BatonCommand baton, ServerAddress server) {
         return new ServerQueries(baton, false).config(server).problem();
     }

@@ -48,7 +48,7 @@ final class ServerQueries {
      * The ensemble configuration, as read through a session.
      *
      * @param text the configuration; empty if the server did not provide it
-     * @param problem why the server created no session, or null
+     * @param problem why the server created no session or refused the read, or null
      */
     record Config(String text, @Nullable Problem problem) {
         static Config withoutSession(Problem cause) {
@@ -164,8 +164,7 @@ final class ServerQueries {
             if (!mayRefuse || problem.kind() == Problem.Kind.TIMEOUT) {
                 return Config.withoutSession(problem);
             }
-            note("Cannot read the member list from " + server + ": " + problem + ".");
-            return new Config("", null);
+            return new Config("", new Problem(Problem.Kind.REFUSED, problem.text()));
         }
     }
 }

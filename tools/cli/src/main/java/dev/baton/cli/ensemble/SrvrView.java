@@ -51,6 +51,9 @@ final class SrvrView {
                         .map(member -> member.listedBy(source.address()))
                         .toList();
                 text = config.text();
+            } else if (problem != null && problem.kind() == Problem.Kind.REFUSED) {
+                // The server may well accept writes from clients that have credentials.
+                queries.note("Cannot read the member list from " + source.address() + ": " + problem + ".");
             } else if (problem != null
                     && (problem.kind() == Problem.Kind.TIMEOUT
                             || !source.has(Condition.CONNECTIONS_PER_ADDRESS_AT_LIMIT))) {

@@ -19,12 +19,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -44,6 +46,10 @@ public final class RestartCommand implements Callable<Integer> {
     private static final long PROBE_MILLIS = 500;
     private static final long LAG_MAX = 1000;
     private static final String UPTIME = "uptime";
+    private static final String IF_UNNEEDED = " If you are removing that certificate, add --allow-bad-certificates.";
+
+    /** A host name or an IP address. It means nothing to a shell, and {@code ssh} does not take it for an option. */
+    private static final Pattern HOST = Pattern.compile("[\\w:][\\w.:%-]*");
 
     private final BatonCommand baton;
 
@@ -71,6 +77,20 @@ public final class RestartCommand implements Callable<Integer> {
             description = "Check that a restart is safe, and print the commands in order without running them.")
     private boolean dryRun;
 
+    @Option(
+            names = "--allow-refused-reads",
+            description =
+                    "Continue if a restarted member refuses this command's read, as it does once it requires SASL.")
+    private boolean allowsRefusedReads;
+
+    @Option(
+            names = "--allow-bad-certificates",
+            description = "Restart members that have an expired or unusable certificate, if they no longer need it.")
+    private boolean allowsBadCertificates;
+
+    /** Whether a member that refuses this command's read after its restart stops the command. */
+    private boolean requiresReads;
+
     public RestartCommand(BatonCommand baton) {
         this.baton = baton;
     }
@@ -80,7 +100,8 @@ public final class RestartCommand implements Callable<Integer> {
         // The first probe finds the leader, so that the second one reads the list that is in force.
         EnsembleState ensemble = probe(EnsembleProbe.require(baton).members());
         List<MemberState> members = membersOf(ensemble);
-        String obstacle = obstacleOf(ensemble);
+        members.forEach(RestartCommand::checkHost);
+        String obstacle = obstacleOf(ensemble, allowsBadCertificates);
         if (obstacle != null) {
             // Only an admin port can tell a broken client port from a member that is down.
             boolean mayBeUp = ensemble.verdict() == null && !members.stream().allMatch(MemberState::isAnswering);
@@ -89,10 +110,9 @@ public final class RestartCommand implements Callable<Integer> {
             throw new CommandException(ExitCode.FAILED, "Refused: " + obstacle + " See 'baton status'." + advice);
         }
         Map<MemberState, MemberState> ports = clientPortsOf(members, ensemble);
-        // A member that clients cannot reach goes first, so that no other one is touched unless the restart cures it.
-        members.sort(Comparator.comparing(MemberState::isLeader)
-                .thenComparing(
-                        state -> !ports.containsKey(state) || ports.get(state).isAnswering()));
+        Set<MemberState> failing = checkClientPorts(ports, ensemble);
+        // A member that clients cannot use goes first, so that no other one is touched unless the restart cures it.
+        members.sort(Comparator.comparing(MemberState::isLeader).thenComparing(state -> !failing.contains(state)));
         if (dryRun) {
             members.forEach(member -> baton.printLine(commandOf(member)));
             return ExitCode.OK;
@@ -195,6 +215,19 @@ public final class RestartCommand implements Callable<Integer> {
         return states;
     }
 
+    /**
+     * Refuses a host that could change the meaning of the operator's command. The host comes from the network, and
+     * quoting it would fail inside the command's own quotes.
+     */
+    private static void checkHost(MemberState state) {
+        if (!HOST.matcher(state.address().host()).matches()) {
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    "Refused: the address of " + state.describe() + " is not a host name or an IP address. Check the"
+                            + " server.N entries, and which program answers on the admin port.");
+        }
+    }
+
     private String commandOf(MemberState state) {
         Member member = state.member();
         return command.replace("{host}", state.address().host())
@@ -214,13 +247,13 @@ public final class RestartCommand implements Callable<Integer> {
     }
 
     /** Returns why restarting a member now could stop all writes or lose data, or null if it is safe. */
-    static @Nullable String obstacleOf(EnsembleState ensemble) {
+    static @Nullable String obstacleOf(EnsembleState ensemble, boolean allowsBadCertificates) {
         for (MemberState state : membersOf(ensemble)) {
             if (!state.isServing() || state.isOutOfContact()) {
                 return state.address() + " " + Diagnosis.of(state, ensemble).text();
             }
             for (Condition condition : Condition.all()) {
-                String danger = state.has(condition) ? dangerOf(condition) : null;
+                String danger = state.has(condition) ? dangerOf(condition, allowsBadCertificates) : null;
                 if (danger != null) {
                     return state.address() + " " + danger;
                 }
@@ -231,7 +264,7 @@ public final class RestartCommand implements Callable<Integer> {
     }
 
     /** Returns why a member's condition forbids a rolling restart, or null if it does not. */
-    private static @Nullable String dangerOf(Condition condition) {
+    private static @Nullable String dangerOf(Condition condition, boolean allowsBadCertificates) {
         return switch (condition) {
             case NO_CONTACT -> "has lost contact with the other members.";
             case DATA_DIFFERS ->
@@ -240,10 +273,15 @@ public final class RestartCommand implements Callable<Integer> {
                 "has failing connections to other members, so they may fail to elect a leader. Repair the"
                         + " connection. If that takes a restart, restart only the member whose settings you have corrected.";
             case CERTIFICATE_REJECTED ->
-                "cannot use its changed TLS files, and a restart would discard the previous ones.";
+                allowsBadCertificates
+                        ? null
+                        : "cannot use its changed TLS files, and a restart would discard the previous ones."
+                                + IF_UNNEEDED;
             case CERTIFICATE_EXPIRED ->
-                "has an expired certificate, and a restart would close the connections that still"
-                        + " work. Overwrite the file, which needs no restart.";
+                allowsBadCertificates
+                        ? null
+                        : "has an expired certificate, and a restart would close the connections that still"
+                                + " work. Overwrite the file, which needs no restart." + IF_UNNEEDED;
             // These do not keep a member from coming back, and new settings may be the remedy.
             case NO_CLIENTS, CLIENTS_AHEAD, DISK_LOW, DISK_SLOW, CERTIFICATE_EXPIRING -> null;
             // It takes a restart to raise a limit or the heap.
@@ -334,6 +372,7 @@ public final class RestartCommand implements Callable<Integer> {
         long deadline = System.nanoTime() + maxWait.toNanos();
         boolean restarted = false;
         int steady = 0;
+        int refusals = 0;
         TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
         while (true) {
             double begun = millis();
@@ -348,10 +387,20 @@ public final class RestartCommand implements Callable<Integer> {
                     ? awaitedForSync(ensemble, members)
                     : member.address() + " to restart";
             MemberState port = now == null ? null : ensemble.clientPortOf(now);
-            port = port == null ? formerPort : port;
+            if (port == null || !port.isAnswering() && formerPort != null) {
+                port = formerPort;
+            }
+            Problem problem = null;
             if (awaited == null && now != null && port != null) {
-                Problem problem = tryClient(port.address(), ensemble);
-                awaited = problem == null ? null : port.address() + " to accept a client (" + problem + ")";
+                problem = tryClient(port.address(), ensemble);
+                // A single refusal may only mean that an election has closed the connection.
+                refusals = isRefusal(problem) ? refusals + 1 : 0;
+                if (requiresReads && refusals == STEADY_PROBES) {
+                    throw stopped("Since its restart, " + now.describe() + " refuses this command's read: " + problem
+                            + ". Correct its settings, or if that is intended, add --allow-refused-reads.");
+                }
+                boolean accepts = problem == null || isRefusal(problem) && !requiresReads;
+                awaited = accepts ? null : port.address() + " to accept a client (" + problem + ")";
             } else if (awaited == null && atStart.isReachable() && !ensemble.isReachable()) {
                 awaited = baton.servers() + " to accept a client again";
             }
@@ -366,9 +415,11 @@ public final class RestartCommand implements Callable<Integer> {
                     baton.printNote(member.address() + " is serving. Cannot verify that it restarted, because its"
                             + " admin port is unreachable.");
                 }
-                if (now != null && port == null) {
-                    baton.printNote("Not checked: whether " + member.describe() + " accepts clients. Its address is not"
-                            + " in --connect, and this machine cannot reach it directly.");
+                if (now != null && (port == null || problem != null)) {
+                    String reason = problem == null
+                            ? "Its address is not in --connect, and this machine cannot reach it directly."
+                            : "It refuses this command's read: " + problem + ".";
+                    baton.printNote("Not checked: whether " + member.describe() + " accepts clients. " + reason);
                 }
                 return removedFrom(ensemble, members);
             }
@@ -377,15 +428,21 @@ public final class RestartCommand implements Callable<Integer> {
 
     /**
      * Returns the current response of the address at which each member must accept clients: the one in the connect string,
-     * or else its own. Leaves out the members to which only a tunnel or a load balancer leads.
+     * or its own if only that answers. Leaves out the members to which only a tunnel or a load balancer leads.
      */
     private Map<MemberState, MemberState> clientPortsOf(List<MemberState> members, EnsembleState ensemble) {
         Map<MemberState, MemberState> ports = new HashMap<>();
         Map<MemberState, MemberState> own = new HashMap<>();
         for (MemberState state : members) {
             MemberState port = ensemble.clientPortOf(state);
+            MemberState direct = port != null && port.isAnswering() ? port : EnsembleProbe.ask(baton, state.address());
             if (port == null) {
-                own.put(state, EnsembleProbe.ask(baton, state.address()));
+                own.put(state, direct);
+            } else if (!port.isAnswering() && direct.isAnswering()) {
+                // With clientPortAddress, a member does not listen at localhost, which is the default of --connect.
+                baton.printNote(
+                        port.address() + " does not respond, so this command checks " + state.describe() + " instead.");
+                own.put(state, direct);
             } else {
                 ports.put(state, port);
             }
@@ -398,13 +455,41 @@ public final class RestartCommand implements Callable<Integer> {
         return ports;
     }
 
-    /** Returns why a client cannot connect to an address, or null if it can. */
+    /** Tries the client ports before the first restart, and returns the members that a client cannot use. */
+    private Set<MemberState> checkClientPorts(Map<MemberState, MemberState> ports, EnsembleState ensemble) {
+        Set<MemberState> failing = new HashSet<>();
+        ports.forEach((state, port) -> {
+            Problem problem = port.isAnswering() ? tryClient(port.address(), ensemble) : port.problem();
+            if (problem != null) {
+                failing.add(state);
+            } else if (!refusesSessions(port, ensemble)) {
+                // One member is enough, so that running the command again does not spread a mistake to the next.
+                requiresReads = !allowsRefusedReads;
+            }
+            if (!port.isAnswering()) {
+                baton.printNote(port.address() + " does not respond: " + problem + ". Unless restarting "
+                        + state.describe() + " repairs that, this command stops there. Check --connect.");
+            }
+        });
+        return failing;
+    }
+
+    private static boolean isRefusal(@Nullable Problem problem) {
+        return problem != null && problem.kind() == Problem.Kind.REFUSED;
+    }
+
+    /** Returns why a client cannot connect to an address and read, or null if it can. */
     private @Nullable Problem tryClient(ServerAddress address, EnsembleState ensemble) {
         MemberState port = EnsembleProbe.ask(baton, address);
-        // A response must do if sessions are refused by design, or because of a limit that this restart may be raising.
-        boolean refusesSessions = port.refusesClients()
+        return !port.isServing() || refusesSessions(port, ensemble)
+                ? port.problem()
+                : EnsembleProbe.trySession(baton, address);
+    }
+
+    /** Returns whether a port refuses sessions by design, or because of a limit that this restart may be raising. */
+    private static boolean refusesSessions(MemberState port, EnsembleState ensemble) {
+        return port.refusesClients()
                 || ensemble.members().stream().anyMatch(state -> state.has(Condition.SESSIONS_AT_LIMIT));
-        return !port.isServing() || refusesSessions ? port.problem() : EnsembleProbe.trySession(baton, address);
     }
 
     private void keepWaiting(String awaited, long deadline) throws InterruptedException {
@@ -441,7 +526,7 @@ public final class RestartCommand implements Callable<Integer> {
     }
 
     /** Returns what must still happen before another member can restart safely, or null if nothing. */
-    private static @Nullable String awaitedForSync(EnsembleState ensemble, List<MemberState> members) {
+    private @Nullable String awaitedForSync(EnsembleState ensemble, List<MemberState> members) {
         List<MemberState> states = membersOf(ensemble);
         MemberState leader = MemberState.findLeader(states).orElse(null);
         if (leader == null) {
@@ -461,7 +546,7 @@ public final class RestartCommand implements Callable<Integer> {
         if (states.size() < expected) {
             return "a response from all " + expected + " members";
         }
-        String obstacle = obstacleOf(ensemble);
+        String obstacle = obstacleOf(ensemble, allowsBadCertificates);
         return obstacle == null ? null : "a healthy ensemble (" + obstacle + ")";
     }
 }

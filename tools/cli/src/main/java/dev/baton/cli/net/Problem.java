@@ -20,6 +20,8 @@ public record Problem(Kind kind, String text) {
     public enum Kind {
         TIMEOUT,
         TLS,
+        /** The server has granted a session, but refuses its login or its first read. */
+        REFUSED,
         OTHER
     }
 

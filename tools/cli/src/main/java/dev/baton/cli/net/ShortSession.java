@@ -83,9 +83,14 @@ public final class ShortSession implements AutoCloseable {
     /**
      * Sends a sync and waits for the leader's reply. A server in read-only mode has no leader, and rejects this
      * immediately.
+     *
+     * @throws IOException also if the server requires authentication, since it then closes the connection
      */
     public void sync() throws IOException {
-        exchange(new Sync.Request("/"));
+        int error = ReplyHeader.read(exchange(new Sync.Request("/"))).err();
+        if (ErrorCode.of(error) == ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH) {
+            throw new IOException("the server requires authentication, see its enforce.auth.schemes");
+        }
     }
 
     /** Reads the configuration of an ensemble: its members, one per line. */

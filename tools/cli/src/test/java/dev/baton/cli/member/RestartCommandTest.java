@@ -40,6 +40,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -59,9 +60,11 @@ class RestartCommandTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
     private final List<PortReservation> ports = new ArrayList<>();
+    private final Map<Integer, BatonServer> running = new TreeMap<>();
 
     @AfterEach
-    void releasePorts() {
+    void stop() {
+        running.values().forEach(BatonServer::close);
         ports.forEach(PortReservation::close);
     }
 
@@ -86,11 +89,8 @@ class RestartCommandTest {
         }
     }
 
-    private int restart(Settings settings, String waitSeconds, String command) {
-        return BatonMain.run(
-                settings,
-                new PrintWriter(out, true),
-                new PrintWriter(err, true),
+    private int restart(Settings settings, String waitSeconds, String command, String... options) {
+        List<String> words = new ArrayList<>(List.of(
                 "restart",
                 "--rolling",
                 // On a busy machine, the first session of a new JVM can take longer than the default timeout.
@@ -99,7 +99,10 @@ class RestartCommandTest {
                 "--wait",
                 waitSeconds,
                 "--exec",
-                command);
+                command));
+        words.addAll(List.of(options));
+        return BatonMain.run(
+                settings, new PrintWriter(out, true), new PrintWriter(err, true), words.toArray(String[]::new));
     }
 
     @Test
@@ -242,10 +245,10 @@ class RestartCommandTest {
     }
 
     /** Runs the command, and restarts each member in this process when the command asks for it. */
-    private int restartOnRequest(Settings settings, String waitSeconds, IntConsumer restarter) {
+    private int restartOnRequest(Settings settings, String waitSeconds, IntConsumer restarter, String... options) {
         String command = "cd " + dir + "; touch ask{member}; while [ -e ask{member} ]; do sleep 0.1; done";
         CompletableFuture<Integer> exit = CompletableFuture.supplyAsync(
-                () -> restart(settings, waitSeconds, command), task -> new Thread(task).start());
+                () -> restart(settings, waitSeconds, command, options), task -> new Thread(task).start());
         await().atMost(Duration.ofMinutes(3)).pollInSameThread().until(() -> {
             for (int id = 1; id <= 5; id++) {
                 if (Files.exists(dir.resolve("ask" + id))) {
@@ -318,6 +321,119 @@ class RestartCommandTest {
         }
     }
 
+    /** Starts three members, and returns what restarts one of them with the options of that moment. */
+    private IntConsumer startThree(int adminPort, String host, Supplier<ServerOptions> options)
+            throws InterruptedException {
+        EnsembleConfig three = EnsembleConfig.of(IntStream.rangeClosed(1, 3)
+                .mapToObj(id -> EnsembleMember.of(id, host, reservePort(), reservePort())
+                        .withClientAddress(host, reservePort()))
+                .toList());
+        IntConsumer starter = id -> {
+            if (running.containsKey(id)) {
+                running.get(id).close();
+            }
+            ServerOptions base = options.get()
+                    .with(AdminOptions.ENABLED, true)
+                    .with(AdminOptions.HOST, "127.0.0.1")
+                    .with(AdminOptions.PORT, id == 1 ? adminPort : 0);
+            running.put(id, start(base, three, id));
+        };
+        IntStream.rangeClosed(1, 3).forEach(starter);
+        for (BatonServer server : running.values()) {
+            awaitSession(server);
+        }
+        return starter;
+    }
+
+    private static Settings settings(String connect, int adminPort) {
+        return new Settings(
+                Map.of("BATON_CONNECT", connect, "BATON_ADMIN", "http://127.0.0.1:" + adminPort),
+                Path.of("/nonexistent"));
+    }
+
+    @Test
+    @Tag("extended")
+    void aMemberThatBeginsToRefuseReadsStopsTheRestartUnlessThatIsIntended() throws Exception {
+        int adminPort = reservePort();
+        AtomicReference<ServerOptions> options = new AtomicReference<>(ServerOptions.DEFAULT);
+        List<Integer> restarted = new ArrayList<>();
+        IntConsumer starter = startThree(adminPort, "127.0.0.1", options::get).andThen(restarted::add);
+        Settings settings = settings(running.get(1).connectString(), adminPort);
+        options.set(ServerOptions.DEFAULT.with("enforce.auth.enabled", "true").with("enforce.auth.schemes", "digest"));
+
+        assertThat(restartOnRequest(settings, "60", starter)).as("%s", err).isEqualTo(ExitCode.FAILED);
+        assertThat(err.toString()).contains("requires authentication", "add --allow-refused-reads");
+        assertThat(restartOnRequest(settings, "60", starter)).as("%s", err).isEqualTo(ExitCode.FAILED);
+        assertThat(restarted).hasSize(2).containsOnly(restarted.get(0));
+
+        assertThat(restartOnRequest(settings, "60", starter, "--allow-refused-reads"))
+                .as("%s", err)
+                .isEqualTo(ExitCode.OK);
+
+        // From now on, this command has never been able to read.
+        err.getBuffer().setLength(0);
+        assertThat(restartOnRequest(settings, "60", starter)).as("%s", err).isEqualTo(ExitCode.OK);
+        assertThat(err.toString()).contains("Not checked: whether member 1 ", "It refuses this command's read");
+
+        err.getBuffer().setLength(0);
+        assertThat(restartOnRequest(settings, "60", starter, "--auth", "digest:operator:secret"))
+                .as("%s", err)
+                .isEqualTo(ExitCode.OK);
+        assertThat(err.toString()).doesNotContain("Not checked");
+    }
+
+    /** The members listen at one address only, as with {@code clientPortAddress}. */
+    @Test
+    @Tag("extended")
+    void anAddressThatHasNeverAnsweredIsNotAwaited() throws Exception {
+        int adminPort = reservePort();
+        IntConsumer starter = startThree(adminPort, "127.0.0.2", () -> ServerOptions.DEFAULT);
+        String silent = "localhost:" + running.get(1).clientPort();
+
+        assertThat(restartOnRequest(settings(silent, adminPort), "20", starter))
+                .as("%s", err)
+                .isEqualTo(ExitCode.OK);
+
+        assertThat(err.toString())
+                .contains(silent + " does not respond, so this command checks member 1 at 127.0.0.2:")
+                .doesNotContain("Not checked");
+    }
+
+    /** Any program can listen on the admin port of a server that does not use it. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "$(true)|false",
+                "`true`|false",
+                "a&true|false",
+                "-Ffile|false",
+                "zk_1.baton-headless.invalid|true",
+                "[fe80::1%1]|true"
+            })
+    void onlyAHostNameOrAnAddressReachesTheShell(String host, boolean isValid) throws IOException {
+        HttpServer admin = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        String summary = """
+                {"server_id": 1, "leader": 1, "client_port": 1, "secure_client_port": -1, "file_config": "",
+                 "srvr": "Zookeeper version: 3.9.5-baton-0.1.0\\nZxid: 0x100000001\\nMode: leader\\n",
+                 "config": "server.1=HOST:2888:3888", "members": [{"id": 1, "state": "serving"}], "spare_voters": 0,
+                 "findings": [{"level": "good", "sentence": "Healthy", "detail": ""}]}
+                """;
+        answer(admin, "member_summary", summary.replace("HOST", host), () -> {});
+        admin.start();
+        try {
+            Settings settings = settings("127.0.0.1:1", admin.getAddress().getPort());
+
+            int exit = restart(settings, "2", "ssh {host}", "--dry-run");
+
+            assertThat(exit).as("%s", err).isEqualTo(isValid ? ExitCode.OK : ExitCode.FAILED);
+            assertThat(out.toString().startsWith("ssh ")).isEqualTo(isValid);
+            assertThat(err.toString().contains("is not a host name")).isEqualTo(!isValid);
+        } finally {
+            admin.stop(0);
+        }
+    }
+
     @Test
     void aRemovedServerThatStillRunsIsNoMember() {
         Member member = Member.parse("server.1=zk1:2888:3888;2181");
@@ -335,11 +451,11 @@ class RestartCommandTest {
         MemberState cutOff =
                 answering(new ServerAddress("zk2", 2181), list.get(1), "Mode: leader", "Conditions: no-contact");
 
-        assertThat(RestartCommand.obstacleOf(new EnsembleState(list, List.of(first))))
+        assertThat(RestartCommand.obstacleOf(new EnsembleState(list, List.of(first)), false))
                 .contains("[2] is unknown");
-        assertThat(RestartCommand.obstacleOf(new EnsembleState(list, List.of(first, cutOff))))
+        assertThat(RestartCommand.obstacleOf(new EnsembleState(list, List.of(first, cutOff)), false))
                 .contains("lost contact");
-        assertThat(RestartCommand.obstacleOf(new EnsembleState(List.of(), List.of(serving("zk1", null)))))
+        assertThat(RestartCommand.obstacleOf(new EnsembleState(List.of(), List.of(serving("zk1", null))), false))
                 .contains("list could not be read");
     }
 
@@ -351,20 +467,21 @@ class RestartCommandTest {
         "link-failing, fail to elect a leader"
     })
     void aConditionThatARestartWouldMakeWorsePreventsIt(String condition, String reason) {
-        assertThat(obstacleWith(condition)).contains(reason);
+        assertThat(obstacleWith(condition, false)).contains(reason);
+        assertThat(obstacleWith(condition, true) == null).isEqualTo(condition.startsWith("certificate-"));
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"znode-memory-at-limit", "sessions-at-limit", "connections-at-limit", "disk-low", "disk-slow"})
     void aRestartThatMayBeTheRemedyIsAllowed(String condition) {
-        assertThat(obstacleWith(condition)).isNull();
+        assertThat(obstacleWith(condition, false)).isNull();
     }
 
-    private static @Nullable String obstacleWith(String condition) {
+    private static @Nullable String obstacleWith(String condition, boolean allowsBadCertificates) {
         MemberState server =
                 answering(new ServerAddress("zk1", 2181), null, "Mode: standalone", "Conditions: " + condition);
-        return RestartCommand.obstacleOf(new EnsembleState(List.of(), List.of(server)));
+        return RestartCommand.obstacleOf(new EnsembleState(List.of(), List.of(server)), allowsBadCertificates);
     }
 
     private static MemberState serving(String host, @Nullable Member member) {
