@@ -7,6 +7,7 @@ import dev.baton.cli.ensemble.Member;
 import dev.baton.server.BatonServer;
 import dev.baton.server.PortReservation;
 import dev.baton.server.config.ConfigLoader;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.ConfigText;
 import dev.baton.server.file.FileOpener;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +79,9 @@ final class BackupObserver implements AutoCloseable {
         try (PortReservation quorum = PortReservation.open();
                 PortReservation election = PortReservation.open()) {
             String own = "server." + number + "=127.0.0.1:" + quorum.port() + ":" + election.port() + ":observer";
-            String members = ensemble.replaceFirst("(?m)^version=.*$", "").strip();
+            // Any other line of the server's answer would be an option here, and could name a file or a class.
+            String members =
+                    ensemble.lines().filter(EnsembleConfig.Builder::isMemberKey).collect(Collectors.joining("\n"));
             String settings = "multiAddress.enabled=true\ndataDir=" + ConfigText.valueOf(dataDir.toAbsolutePath());
             Files.writeString(config, members + "\n" + own + "\n" + settings + "\n");
             Files.writeString(dataDir.resolve("myid"), number + "\n");

@@ -58,6 +58,20 @@ class BackupObserverTest {
                 .hasMessageContaining("maybe");
     }
 
+    @Test
+    void takesOnlyTheMembershipFromTheServer() throws IOException {
+        // The wrong setting stops the observer after it has written its configuration.
+        Path config = Files.writeString(directory.resolve("zoo.cfg"), "sslQuorum=maybe\n");
+        Path dataDir = directory.resolve("observer");
+        String answer = "group.1=7\nweight.7=1\ndataLogDir=" + directory.resolve("chosen") + "\n" + ENSEMBLE;
+        assertThatThrownBy(() -> BackupObserver.start(answer, null, dataDir, config))
+                .isInstanceOf(InvalidOptionException.class);
+        assertThat(dataDir.resolve("observer.cfg"))
+                .content()
+                .contains("group.1=7\n", "weight.7=1\n", "server.7=zk7:")
+                .doesNotContain("dataLogDir");
+    }
+
     @ParameterizedTest
     @CsvSource({"7, 254", "254, 510", "1001, 1022"})
     void choosesANumberAboveThoseOfTheMembers(long member, String number) throws IOException {
