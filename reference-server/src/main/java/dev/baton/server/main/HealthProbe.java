@@ -115,7 +115,9 @@ public final class HealthProbe {
     private static String ask(Socket socket) throws IOException {
         socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
         socket.getOutputStream().flush();
-        return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        // Any program may be listening on the port, and its answer is printed on the operator's terminal.
+        return answer.replace("\r\n", "\n").replaceAll("[\\p{Cntrl}&&[^\n]]", "?");
     }
 
     private static Socket connect(InetSocketAddress address) throws IOException {

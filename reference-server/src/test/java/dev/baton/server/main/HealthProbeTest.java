@@ -65,14 +65,14 @@ class HealthProbeTest {
             awaitHealth(
                     config(other.getLocalPort()),
                     false,
-                    "the server is not serving clients; it answered 'HTTP/1.1 400'");
+                    "the server is not serving clients; it answered 'HTTP/1.1 400?[2J'");
         }
     }
 
     private static void answer(ServerSocket other) {
         try (Socket socket = other.accept()) {
             socket.getInputStream().readNBytes(4);
-            socket.getOutputStream().write("HTTP/1.1 400".getBytes(StandardCharsets.US_ASCII));
+            socket.getOutputStream().write("HTTP/1.1 400\033[2J\r\n".getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
             // The probe did not wait for the reply, or the test is over.
         }
