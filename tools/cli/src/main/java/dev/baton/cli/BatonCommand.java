@@ -1,6 +1,7 @@
 package dev.baton.cli;
 
 import dev.baton.cli.config.Settings;
+import dev.baton.cli.config.Terminal.Stream;
 import dev.baton.cli.config.TlsSettings;
 import dev.baton.cli.output.OutputFormat;
 import dev.baton.cli.output.Printer;
@@ -269,7 +270,7 @@ public final class BatonCommand implements AutoCloseable {
     /** Prints an informational line that is not part of the result. */
     public void printNote(String text) {
         endProgress();
-        commandLine().getErr().println(text);
+        commandLine().getErr().println(printable(text, Stream.ERROR));
         commandLine().getErr().flush();
     }
 
@@ -288,7 +289,7 @@ public final class BatonCommand implements AutoCloseable {
             throw new CommandException(
                     ExitCode.USAGE, question + " Cannot ask for confirmation without a terminal: add --yes.");
         }
-        commandLine().getErr().print(question + " [y/N] ");
+        commandLine().getErr().print(printable(question, Stream.ERROR) + " [y/N] ");
         commandLine().getErr().flush();
         if (!settings.terminal().readLine().strip().matches("(?i)y(es)?")) {
             throw new CommandException(ExitCode.FAILED, "Canceled. Nothing was changed.");
@@ -310,7 +311,7 @@ public final class BatonCommand implements AutoCloseable {
 
     /** Sets the printer for watch events, so that they do not garble the line that the operator is typing. */
     public void setEventPrinter(Consumer<String> printer) {
-        eventPrinter = printer;
+        eventPrinter = text -> printer.accept(printable(text, Stream.OUTPUT));
     }
 
     /** Returns the watcher that prints events as ZooKeeper's shell does. */
@@ -341,8 +342,12 @@ public final class BatonCommand implements AutoCloseable {
     /** Prints a plain line, regardless of the output format. */
     public void printLine(String text) {
         endProgress();
-        commandLine().getOut().println(text);
+        commandLine().getOut().println(printable(text, Stream.OUTPUT));
         commandLine().getOut().flush();
+    }
+
+    private String printable(String text, Stream stream) {
+        return Printer.printable(text, settings.terminal(), stream);
     }
 
     /** Returns the connect string: servers and an optional chroot. */

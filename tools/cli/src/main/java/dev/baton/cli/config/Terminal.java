@@ -5,6 +5,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The terminal that shows the output of a command, if there is one. */
 public interface Terminal {
@@ -19,6 +21,11 @@ public interface Terminal {
 
     /** Returns the current number of columns, or 0 if the stream does not go to a terminal. */
     int columns(Stream stream);
+
+    /** Returns whether the stream goes to a terminal of any kind, even a dumb one or one of unknown width. */
+    default boolean shows(Stream stream) {
+        return columns(stream) > 0;
+    }
 
     /** Returns whether an operator can see a question on standard error and answer it on standard input. */
     default boolean isInteractive() {
@@ -40,6 +47,11 @@ public interface Terminal {
             }
 
             @Override
+            public boolean shows(Stream stream) {
+                return full.shows(stream);
+            }
+
+            @Override
             public boolean isInteractive() {
                 return full.isInteractive();
             }
@@ -56,6 +68,7 @@ public interface Terminal {
      * unpack a native library.
      */
     static Terminal ofProcess() {
+        Map<Stream, Boolean> shown = new ConcurrentHashMap<>();
         return new Terminal() {
             @Override
             public int columns(Stream stream) {
@@ -63,8 +76,13 @@ public interface Terminal {
             }
 
             @Override
+            public boolean shows(Stream stream) {
+                return shown.computeIfAbsent(stream, key -> askShell(key == Stream.OUTPUT ? "test -t 1" : "test -t 2"));
+            }
+
+            @Override
             public boolean isInteractive() {
-                return askShell();
+                return askShell("test -t 0 && test -t 2");
             }
 
             @Override
@@ -75,21 +93,16 @@ public interface Terminal {
     }
 
     /**
-     * Returns whether standard input and standard error are terminals. Asks {@code sh}, because {@link System#console}
-     * is null for {@code baton ... | tee log}, and non-null even without a terminal on JDK 22 to 24.
+     * Returns whether a test for terminals succeeds on the standard streams. Asks {@code sh}, because
+     * {@link System#console} is null for {@code baton ... | tee log}, and non-null even without a terminal on JDK 22 to 24.
      */
-    private static boolean askShell() {
+    private static boolean askShell(String test) {
         try {
-            return new ProcessBuilder("sh", "-c", "test -t 0 && test -t 2")
-                            .inheritIO()
-                            .start()
-                            .waitFor()
-                    == 0;
+            Process shell = new ProcessBuilder("sh", "-c", test).inheritIO().start();
+            // Unlike waitFor, join also works on an interrupted thread, which may still have to print an error.
+            return shell.onExit().join().exitValue() == 0;
         } catch (IOException e) {
             return System.console() != null;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return true; // when in doubt, ask the operator for confirmation
         }
     }
 

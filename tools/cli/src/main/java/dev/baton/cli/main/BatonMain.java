@@ -3,12 +3,16 @@ package dev.baton.cli.main;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.config.Settings;
+import dev.baton.cli.config.Terminal;
+import dev.baton.cli.output.Printer;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStreamWriter;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a {@code baton} command line and exits with one of the {@linkplain ExitCode exit codes}. */
 public final class BatonMain {
@@ -24,13 +28,26 @@ public final class BatonMain {
         }
         int code;
         try {
-            code = run(Settings.ofProcess(), out, err, args);
+            Settings settings = Settings.ofProcess();
+            escapeSystemErr(settings.terminal());
+            code = run(settings, out, err, args);
         } catch (UncheckedIOException e) {
             err.println(e.getMessage() + ": " + e.getCause());
             code = ExitCode.USAGE;
         }
         out.flush();
         System.exit(code);
+    }
+
+    /** Protects the terminal from the log and from stack traces, which can quote a server's answer. */
+    private static void escapeSystemErr(Terminal terminal) {
+        System.setErr(new PrintStream(System.err, true, StandardCharsets.UTF_8) {
+            // In a subclass, both println(String) and println(Object) call this method.
+            @Override
+            public void print(@Nullable String text) {
+                super.print(Printer.printable(String.valueOf(text), terminal, Terminal.Stream.ERROR));
+            }
+        });
     }
 
     /** Runs a command line and returns the exit code. */

@@ -166,7 +166,7 @@ final class CommandTable implements Commands {
         line.setParameterExceptionHandler((failure, wrong) -> {
             CommandLine command = failure.getCommandLine();
             // After a mistyped option, the message quotes the credentials, and it may end up in a build log.
-            command.getErr().println(messageOf(failure).replaceAll("(digest:[^:']*:).*", "$1********'"));
+            baton.printNote(messageOf(failure).replaceAll("(digest:[^:']*:).*", "$1********'"));
             UnmatchedArgumentException.printSuggestions(failure, command.getErr());
             command.getErr()
                     .print(command.getHelp().synopsisHeading()
@@ -178,8 +178,7 @@ final class CommandTable implements Commands {
             return ExitCode.USAGE;
         });
         line.setExecutionExceptionHandler((failure, command, parsed) -> {
-            baton.endProgress();
-            command.getErr().println(Failures.messageOf(failure));
+            baton.printNote(Failures.messageOf(failure));
             return ExitCode.of(failure);
         });
         return line;

@@ -4,6 +4,7 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.ServerAddress;
+import dev.baton.cli.output.Printer;
 import dev.baton.client.AuthInfo;
 import dev.baton.server.net.admin.AdminError;
 import dev.baton.server.net.admin.JsonReader;
@@ -247,7 +248,8 @@ public record AdminClient(
     }
 
     private Rejection rejectionOf(int status, Map<String, @Nullable Object> answer) {
-        String reason = answer.get("error") instanceof String text ? text.strip() : "HTTP status " + status;
+        String reason =
+                answer.get("error") instanceof String text ? Printer.oneLine(text.strip()) : "HTTP status " + status;
         // Apache ZooKeeper sends no error code, and before 3.9 it refuses an unknown command with status 200.
         boolean isUnknownToApache = status == HttpURLConnection.HTTP_OK && reason.startsWith("Unknown command");
         AdminError error = AdminError.ofLabel(String.valueOf(answer.get(AdminError.FIELD)))

@@ -16,14 +16,21 @@ import java.io.Writer;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the results of a command in the format that the operator has chosen. */
 public final class Printer {
+    /** All control characters except tabs and line terminators. A lone CR could overwrite the line. */
+    private static final Pattern CONTROLS = Pattern.compile("(?!\r\n)[\\p{Cc}&&[^\t\n]]");
+
+    private static final String CLEAR_SCREEN = "\033[H\033[J";
+
     private final PrintWriter out;
     private final OutputFormat format;
     private final Terminal terminal;
@@ -60,9 +67,39 @@ public final class Printer {
         return allowsColours && isTerminal();
     }
 
-    /** Returns the text in the given color, or unchanged if colors are disabled. */
-    public String inColour(Colour colour, String text) {
-        return hasColours() ? colour.apply(text) : text;
+    /** Prints text as a single line, in the given color unless colors are disabled. */
+    public void printLine(Colour colour, String text) {
+        out.println((hasColours() ? colour : Colour.NONE).apply(oneLine(text)));
+        out.flush();
+    }
+
+    /** Clears the terminal, or prints an empty line if there is none. */
+    public void clearScreen() {
+        out.print(isTerminal() ? CLEAR_SCREEN : "\n");
+    }
+
+    /**
+     * Escapes the control characters in a text if the stream goes to a terminal, which would execute them. All output
+     * that can contain text from a server or a file must pass through this method or {@link #oneLine}.
+     */
+    public static String printable(String text, Terminal terminal, Terminal.Stream stream) {
+        Matcher controls = CONTROLS.matcher(text);
+        // Search first, because asking the terminal starts a process.
+        if (!controls.find() || !terminal.shows(stream)) {
+            return text;
+        }
+        // JSON and YAML have the same notation, so their strings keep their values.
+        return controls.replaceAll(
+                control -> "\\\\u" + HexFormat.of().toHexDigits(control.group().charAt(0)));
+    }
+
+    private String printable(String text) {
+        return printable(text, terminal, Terminal.Stream.OUTPUT);
+    }
+
+    /** Escapes the line breaks in a value if it goes to a terminal, so that it cannot forge further lines. */
+    public String inline(String value) {
+        return value.contains("\n") && terminal.shows(Terminal.Stream.OUTPUT) ? value.replace("\n", "\\u000a") : value;
     }
 
     /** Replaces control characters, which znode data could otherwise use to forge lines or control the terminal. */
@@ -95,8 +132,8 @@ public final class Printer {
                 rows.stream().map(table::object).toList();
         switch (format) {
             case TABLE -> out.print(table.text(rows, columns(), hasColours()));
-            case NDJSON -> objects.forEach(object -> out.println(encode(object)));
-            case JSON, YAML -> out.println(encode(objects));
+            case NDJSON -> objects.forEach(object -> out.println(printable(encode(object))));
+            case JSON, YAML -> out.println(printable(encode(objects)));
         }
         out.flush();
     }
@@ -108,7 +145,7 @@ public final class Printer {
      * @param object the output for the other formats
      */
     public void print(String text, Map<String, ? extends @Nullable Object> object) {
-        out.println(format == OutputFormat.TABLE ? text : encode(object));
+        out.println(printable(format == OutputFormat.TABLE ? text : encode(object)));
         out.flush();
     }
 
@@ -119,12 +156,13 @@ public final class Printer {
 
     /** Prints each row of a list immediately. Closing it finishes the list. */
     public final class Rows implements Closeable {
+        private final StringWriter pending = new StringWriter();
         private final @Nullable JsonGenerator list;
 
         private Rows() throws IOException {
-            list = format == OutputFormat.JSON || format == OutputFormat.YAML ? generator(out) : null;
+            list = format == OutputFormat.JSON || format == OutputFormat.YAML ? generator(pending) : null;
             if (list != null) {
-                list.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET).writeStartArray();
+                list.writeStartArray();
             }
         }
 
@@ -134,8 +172,15 @@ public final class Printer {
                 print(text, object);
             } else {
                 write(list, object);
+                list.flush();
+                printPending();
             }
             checkWritten();
+        }
+
+        private void printPending() {
+            out.print(printable(pending.toString()));
+            pending.getBuffer().setLength(0);
         }
 
         @Override
@@ -143,6 +188,7 @@ public final class Printer {
             if (list != null) {
                 list.writeEndArray();
                 list.close();
+                printPending();
                 out.println();
             }
             checkWritten();

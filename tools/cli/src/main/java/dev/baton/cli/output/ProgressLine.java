@@ -81,7 +81,9 @@ public final class ProgressLine implements ProgressListener {
         end();
         CountDownLatch stop = new CountDownLatch(1);
         long start = System.nanoTime();
-        Supplier<String> text = () -> text(step, total, done.getAsLong(), Duration.ofNanos(System.nanoTime() - start));
+        // A step can quote a server's answer.
+        String name = Printer.oneLine(step);
+        Supplier<String> text = () -> text(name, total, done.getAsLong(), Duration.ofNanos(System.nanoTime() - start));
         drawing.set(new Drawing(
                 step,
                 stop,

@@ -40,7 +40,6 @@ import picocli.CommandLine.Option;
         footer = {"", "Examples:", "  baton status --connect zk1:2181", "  baton status --watch"})
 public final class StatusCommand implements Callable<Integer> {
     private static final double GIBIBYTE = 1 << 30;
-    private static final String CLEAR_SCREEN = "\033[H\033[J";
 
     private final BatonCommand baton;
 
@@ -69,8 +68,8 @@ public final class StatusCommand implements Callable<Integer> {
         while (true) {
             Printer printer = baton.printer();
             if (printer.format() == OutputFormat.TABLE) {
-                baton.printLine((printer.isTerminal() ? CLEAR_SCREEN : "\n")
-                        + Instant.now().truncatedTo(ChronoUnit.SECONDS));
+                printer.clearScreen();
+                baton.printLine(Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
             }
             print(printer, ensemble);
             printer.checkWritten();
@@ -118,13 +117,13 @@ public final class StatusCommand implements Callable<Integer> {
             for (MemberState state : members) {
                 Stream.of(Diagnosis.of(state, ensemble).text(), state.waiting())
                         .filter(Objects::nonNull)
-                        .forEach(text -> baton.printLine(state.address() + " " + text));
+                        .forEach(text -> printer.printLine(Colour.NONE, state.address() + " " + text));
             }
             Condition headline = health.verdict().findings().get(0).condition();
             for (Verdict.Finding finding : Health.conditionsOf(ensemble)) {
                 String text = finding.condition() == headline ? finding.detail() : finding.text();
                 if (!text.isEmpty()) {
-                    baton.printLine(text);
+                    printer.printLine(Colour.NONE, text);
                 }
             }
         }
@@ -140,10 +139,10 @@ public final class StatusCommand implements Callable<Integer> {
         for (Verdict.Finding finding : verdict.findings()) {
             boolean isProblem = finding.level() == Verdict.Level.WARNING || finding.level() == Verdict.Level.ERROR;
             if (!isProblem && !finding.detail().isEmpty()) {
-                baton.printLine(finding.detail());
+                printer.printLine(Colour.NONE, finding.detail());
             }
         }
-        baton.printLine(printer.inColour(colourOf(verdict.level()), verdict.sentence()));
+        printer.printLine(colourOf(verdict.level()), verdict.sentence());
     }
 
     private static Colour colourOf(Verdict.Level level) {

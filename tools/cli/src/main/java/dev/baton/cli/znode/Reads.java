@@ -175,10 +175,11 @@ public final class Reads {
         @Override
         void run(BatonClient client) {
             NodeAcl node = client.getAcl(path);
+            String text = ZnodeText.of(node.acl(), baton.printer());
             if (stat) {
-                print(ZnodeText.of(node.acl()), "acl", ZnodeText.list(node.acl()), node.stat());
+                print(text, "acl", ZnodeText.list(node.acl()), node.stat());
             } else {
-                print(ZnodeText.of(node.acl()), "acl", ZnodeText.list(node.acl()));
+                print(text, "acl", ZnodeText.list(node.acl()));
             }
         }
     }

@@ -2,6 +2,7 @@ package dev.baton.cli.znode;
 
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.output.Printer;
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.data.Perms;
@@ -55,11 +56,12 @@ final class ZnodeText {
         return "0x" + Long.toHexString(value);
     }
 
-    static String of(List<Acl> acl) {
+    static String of(List<Acl> acl, Printer printer) {
         StringBuilder out = new StringBuilder();
         for (Acl entry : acl) {
             out.append(out.length() == 0 ? "" : "\n")
-                    .append("'" + entry.id().scheme() + ",'" + entry.id().id() + "\n: " + perms(entry.perms()));
+                    .append(printer.inline("'" + entry.id().scheme() + ",'"
+                                    + entry.id().id()) + "\n: " + perms(entry.perms()));
         }
         return out.toString();
     }

@@ -49,6 +49,24 @@ class PrinterTest {
     }
 
     @Test
+    void rowsThatArriveOneByOneCannotControlTheTerminal() throws IOException {
+        StringWriter out = new StringWriter();
+        try (Printer.Rows rows = new Printer(new PrintWriter(out), OutputFormat.JSON, stream -> 80, true).rows()) {
+            rows.add("", Map.of("path", "/\u009b2J"));
+        }
+        assertThat(out.toString()).contains("\"/\\u009b2J\"");
+    }
+
+    @Test
+    void aStepCannotControlTheTerminal() {
+        StringWriter err = new StringWriter();
+        ProgressLine progress = new ProgressLine(new PrintWriter(err), stream -> 80);
+        progress.waitFor("zk1\007\n");
+        progress.end();
+        assertThat(err.toString()).contains("Waiting for zk1").doesNotContain("\007", "\n");
+    }
+
+    @Test
     void eachLineOfNdjsonIsAnObject() {
         assertThat(print(OutputFormat.NDJSON))
                 .isEqualTo("{\"name\":\"a-long-name\",\"lag\":7,\"roles\":[\"x\",\"y\"]}\n"
