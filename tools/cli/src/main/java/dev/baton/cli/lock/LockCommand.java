@@ -3,6 +3,7 @@ package dev.baton.cli.lock;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.Interval;
+import dev.baton.cli.output.Printer;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockOptions;
@@ -87,7 +88,8 @@ public final class LockCommand implements Callable<Integer> {
             if (!e.isBusy()) {
                 throw e;
             }
-            baton.printNote("Another client holds the lock " + path + ". See 'baton locks " + path + "'.");
+            baton.printNote("Another client holds the lock " + path + ". To see which, run: " + baton.commandPrefix()
+                    + "locks " + Printer.quoted(path));
             return ExitCode.FAILED;
         } finally {
             released.countDown();

@@ -108,11 +108,15 @@ public final class Printer {
     }
 
     /**
-     * Quotes a word for a shell. Clients choose the names of znodes, and operators paste the commands that this tool
-     * prints.
+     * Quotes a word for a system shell or {@code baton shell}. Clients choose the names of znodes, and operators paste
+     * the commands that this tool prints.
      */
     public static String quoted(String word) {
-        return word.matches("[\\w/.:@%+,=-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+        if (word.matches("[\\w/.:@%+,=-]+")) {
+            return word;
+        }
+        // Escape each quote outside the quotes, and also each backslash that fish would interpret inside them.
+        return "'" + word.replaceAll("'|\\\\(?=['\\\\]|$)", "'\\\\$0'") + "'";
     }
 
     /** Fails if any output could not be written. Commands with long or unbounded output call this method. */

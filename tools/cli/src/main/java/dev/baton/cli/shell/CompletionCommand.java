@@ -20,8 +20,13 @@ import picocli.CommandLine.Parameters;
 public final class CompletionCommand implements Callable<Integer> {
     private static final String BASH = """
             _baton() {
-                local IFS=$'\\n'
-                COMPREPLY=($(baton complete -- "${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null))
+                local word words=("${COMP_WORDS[@]:1:COMP_CWORD}")
+                COMPREPLY=()
+                # Bash inserts a completion as it is, so escape it, and drop the escapes of an earlier one.
+                while IFS= read -r word; do
+                    printf -v word %q "$word"
+                    COMPREPLY+=("$word")
+                done < <(baton complete -- "${words[@]//\\\\/}" 2>/dev/null)
                 [[ ${COMPREPLY[0]} == /* ]] && compopt -o nospace
             }
             complete -F _baton baton""";

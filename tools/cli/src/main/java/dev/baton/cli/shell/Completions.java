@@ -33,7 +33,9 @@ public final class Completions {
     public List<String> of(List<String> words, boolean inShell) {
         String last = words.isEmpty() ? "" : words.get(words.size() - 1);
         if (last.startsWith("/")) {
-            return paths(last);
+            return paths(last).stream()
+                    .filter(path -> !inShell || staysOneWord(path))
+                    .toList();
         }
         CommandLine command = commands.parser(baton.forShellLine(), words.size() > 1 ? words.get(0) : "");
         for (String word : words.subList(0, Math.max(0, words.size() - 1))) {
@@ -46,13 +48,19 @@ public final class Completions {
         return all.filter(name -> name.startsWith(last)).sorted().toList();
     }
 
+    /** The line editor puts a quote before a path that has white space, but does not escape the quotes in the path. */
+    private static boolean staysOneWord(String path) {
+        return !path.contains("'") || path.chars().noneMatch(Character::isWhitespace);
+    }
+
     private List<String> paths(String begun) {
         int slash = begun.lastIndexOf('/');
         String parent = slash == 0 ? ZnodePath.ROOT : begun.substring(0, slash);
         try {
             return baton.client().withTimeout(WAIT).getChildren(parent).names().stream()
                     .map(name -> ZnodePath.child(parent, name))
-                    .filter(path -> path.startsWith(begun))
+                    // Only a rogue server lists an invalid path, such as one with control characters.
+                    .filter(path -> path.startsWith(begun) && ZnodePath.isValid(path))
                     .sorted()
                     .toList();
         } catch (BatonException | CommandException | IllegalArgumentException e) {

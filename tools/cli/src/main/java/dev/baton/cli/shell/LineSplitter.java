@@ -1,7 +1,9 @@
 package dev.baton.cli.shell;
 
+import dev.baton.cli.output.Printer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -10,7 +12,12 @@ import java.util.regex.Pattern;
  * {@code set /a [1,"b"]} keeps its quotes.
  */
 final class LineSplitter {
-    private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|'([^']*)'|(\\S+)");
+    /** How {@link Printer#quoted} writes a quote or a backslash in a word. */
+    private static final String ESCAPE = "'\\\\(['\\\\])'";
+
+    /** Completion leaves the quote before a path open, and the rest of that path must not become options. */
+    private static final Pattern WORD =
+            Pattern.compile("\"(?<double>[^\"]*)\"|'(?<single>[^']*(?:" + ESCAPE + "[^']*)*+)'|'(?<open>/[^']*)$|\\S+");
 
     private LineSplitter() {}
 
@@ -18,8 +25,13 @@ final class LineSplitter {
         List<String> words = new ArrayList<>();
         Matcher matcher = WORD.matcher(line);
         while (matcher.find()) {
-            String quoted = matcher.group(1) == null ? matcher.group(2) : matcher.group(1);
-            words.add(quoted == null ? matcher.group(3) : quoted);
+            if (matcher.group("double") != null) {
+                words.add(matcher.group("double"));
+            } else if (matcher.group("single") != null) {
+                words.add(matcher.group("single").replaceAll(ESCAPE, "$1"));
+            } else {
+                words.add(Objects.requireNonNullElse(matcher.group("open"), matcher.group()));
+            }
         }
         return words;
     }

@@ -5,15 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.config.Settings;
 import dev.baton.cli.config.Terminal;
 import dev.baton.cli.config.Terminal.Stream;
+import dev.baton.cli.shell.Completions;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.data.Perms;
+import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.lock.Mutex;
 import dev.baton.server.BatonServer;
 import dev.baton.server.net.admin.JsonReader;
 import dev.baton.server.options.ServerOptions;
@@ -25,6 +29,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -168,5 +173,63 @@ class UntrustedTextTest {
 
         assertThat(waiting.join()).isEqualTo(ExitCode.OK);
         assertThat(err.toString()).containsPattern("zk1.*Forged").doesNotContain("\007");
+    }
+
+    @Test
+    void aSuggestedCommandQuotesThePathOfALock() throws InterruptedException {
+        try (LockHandle held = Mutex.on(client, "/lock;reboot").acquire(Duration.ofSeconds(30))) {
+            // On a busy machine, the wait can be over before the command has seen the holder.
+            await().atMost(Duration.ofSeconds(60)).until(() -> {
+                run(Terminal.NONE, "lock", "--wait", "200ms", "/lock;reboot", "--", "true");
+                return err.toString().contains("Another client holds");
+            });
+            assertThat(held.isHeld()).isTrue();
+        }
+        assertThat(err.toString()).contains(" locks '/lock;reboot'");
+    }
+
+    @Test
+    void theShellDoesNotCompleteAPathThatWouldBecomeSeveralWords() {
+        client.create("/names", null);
+        for (String name : List.of("a b", "it's", "x' --connect evil", "x\u2003'--connect=evil")) {
+            client.create("/names/" + name, null);
+        }
+        try (BatonCommand baton = new BatonCommand(new Settings(environment, dir))) {
+            Completions completions =
+                    new Completions(baton, new CommandTable(new PrintWriter(out), new PrintWriter(err)));
+
+            // A busy machine can miss the short timeout of a completion.
+            List<String> offered = await().atMost(Duration.ofSeconds(60))
+                    .until(() -> completions.of(List.of("get", "/names/"), true), paths -> !paths.isEmpty());
+            assertThat(offered).containsExactly("/names/a b", "/names/it's");
+        }
+    }
+
+    @Test
+    void bashReadsACompletedPathAsThatPath() throws IOException {
+        List<String> paths = List.of("/plain", "/a b", "/$(echo run)", "/x;echo run", "/it's", "/*");
+        // The function stands in for the tool, and eval for the operator who presses Enter.
+        String script = output(Stream.ERROR, "completion", "bash") + """
+                paths=("$@")
+                baton() { printf '%s\\n' "${paths[@]}"; }
+                COMP_WORDS=(baton get /) COMP_CWORD=2
+                _baton 2>/dev/null
+                echo "${COMPREPLY[0]}"
+                for word in "${COMPREPLY[@]}"; do eval "printf '%s\\n' $word"; done
+
+                baton() { echo "$4" >&3; }
+                COMP_WORDS=(baton get "${COMPREPLY[1]}/")
+                _baton 3>&1
+                """;
+        List<String> command = new ArrayList<>(List.of("bash", "-c", script, "bash"));
+        command.addAll(paths);
+
+        Process bash = new ProcessBuilder(command).start();
+        List<String> lines =
+                new String(bash.getInputStream().readAllBytes(), UTF_8).lines().toList();
+
+        assertThat(lines).as("a plain path is inserted as it is").startsWith("/plain");
+        assertThat(lines.subList(1, lines.size() - 1)).isEqualTo(paths);
+        assertThat(lines).as("completion continues below an escaped path").endsWith("/a b/");
     }
 }

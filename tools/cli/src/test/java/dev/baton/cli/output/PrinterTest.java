@@ -67,6 +67,12 @@ class PrinterTest {
     }
 
     @Test
+    void aQuotedWordHasNoBackslashThatFishWouldTakeForAnEscape() {
+        assertThat(Printer.quoted("/a\\';reboot")).isEqualTo("'/a'\\\\''\\'';reboot'");
+        assertThat(Printer.quoted("C:\\data")).isEqualTo("'C:\\data'");
+    }
+
+    @Test
     void eachLineOfNdjsonIsAnObject() {
         assertThat(print(OutputFormat.NDJSON))
                 .isEqualTo("{\"name\":\"a-long-name\",\"lag\":7,\"roles\":[\"x\",\"y\"]}\n"
