@@ -1,9 +1,9 @@
 /** Components shared by all pages. Preact never turns text into markup, so client data cannot inject scripts. */
 
-import { useRef, useState } from './lib/hooks.js';
+import { useErrorBoundary, useRef, useState } from './lib/hooks.js';
 import htm from './lib/htm.js';
 import { h } from './lib/preact.js';
-import { ago, clock, duration, time } from './format.js';
+import { ago, clock, duration, isTime, time } from './format.js';
 
 /** Turns a template into elements. It drops whitespace that contains a line break, so do not wrap within a sentence. */
 export const html = htm.bind(h);
@@ -13,7 +13,7 @@ const CLOCK_SKEW_MILLIS = 1000;
 
 /**
  * A table that can be sorted by clicking a column header. On a narrow screen, each row becomes a list of labels and
- * values.
+ * values. A cell that fails to render says so, and the rest of the table is still shown.
  * @param columns each has a `title` and a `cell` function; `number: true` right-aligns it; `sort` returns the sort key.
  *   Falsy entries are skipped
  * @param rows the values
@@ -37,9 +37,10 @@ export function Table({ columns: given, rows, row = () => ({}), below = () => nu
   const lines = (value, i) => {
     const { key = i, ...properties } = row(value);
     const more = below(value);
+    const details = html`<${Guarded} value=${value} content=${() => more} />`;
     return [
       html`<tr key=${key} ...${properties}>${columns.map((column) => cell(column, value))}</tr>`,
-      more && html`<tr key="below ${key}" class="below"><td colspan=${columns.length}>${more}</td></tr>`,
+      more && html`<tr key="below ${key}" class="below"><td colspan=${columns.length}>${details}</td></tr>`,
     ];
   };
   return html`
@@ -60,8 +61,23 @@ const ColumnHeader = ({ column, order, sort }) => html`
 
 const cell = (column, value) => html`
   <td class=${column.number ? 'number' : column.wide ? 'wide' : null} data-title=${column.title}>
-    <div>${column.cell(value)}</div>
+    <div><${Guarded} value=${value} content=${column.cell} /></div>
   </td>`;
+
+/** Shows `content(value)`. If rendering it fails, this says so instead, and tries again with the next value. */
+function Guarded({ value, content }) {
+  const [bug, setBug] = useState(null);
+  useErrorBoundary((error) => {
+    reportError(error);
+    setBug({ value, error });
+  });
+  return bug !== null && bug.value === value
+    ? html`<span class="error" title=${bug.error.message}>Cannot show this value</span>`
+    : html`<${Unguarded} value=${value} content=${content} />`;
+}
+
+/** A component of its own, because an error boundary catches only the errors of its descendants. */
+const Unguarded = ({ value, content }) => content(value);
 
 function sortBy(rows, key, descending) {
   const compare = (a, b) =>
@@ -102,12 +118,17 @@ const distance = (moment) =>
   moment > Date.now() + CLOCK_SKEW_MILLIS ? `in ${duration(moment - Date.now())}` : ago(moment);
 
 /** Shows a timestamp as a clock time, which can be matched with log files, followed by how far away it is. */
-export const when = (moment) => html`
-  <span class="when" title=${time(moment)}>
-    <time datetime=${new Date(moment).toISOString()}>${clock(moment)}</time>
-    ${' '}
-    <span class="quiet">${distance(moment)}</span>
-  </span>`;
+export function when(moment) {
+  if (!isTime(moment)) {
+    return html`<span class="error">Invalid time</span>`;
+  }
+  return html`
+    <span class="when" title=${time(moment)}>
+      <time datetime=${new Date(moment).toISOString()}>${clock(moment)}</time>
+      ${' '}
+      <span class="quiet">${distance(moment)}</span>
+    </span>`;
+}
 
 /** Shows a path or an option name that wraps only after a slash or a dot, unless a single part is too long. */
 export const breakable = (path) => path.split(/(?<=[/.])/).map((part) => html`<span class="part">${part}</span>`);

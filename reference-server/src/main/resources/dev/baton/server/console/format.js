@@ -19,6 +19,9 @@ export function millis(value) {
 }
 
 export function duration(value) {
+  if (Number.isNaN(value)) {
+    return 'unknown';
+  }
   if (value < MINUTE) {
     return `${(value / SECOND).toFixed(value < 10 * SECOND ? 1 : 0)} s`;
   }
@@ -36,6 +39,9 @@ export function span(value) {
   const [length, unit] = value < MINUTE ? [SECOND, 'second'] : value < 2 * HOUR ? [MINUTE, 'minute'] : [HOUR, 'hour'];
   return counted(Math.max(1, Math.round(value / length)), unit).replace(/^1 /, '');
 }
+
+/** Returns whether a timestamp is neither negative nor beyond the range of `Date`. Clients can store any value. */
+export const isTime = (value) => new Date(value).getTime() >= 0;
 
 export const ago = (time, now = Date.now()) => `${duration(Math.max(0, now - time))} ago`;
 

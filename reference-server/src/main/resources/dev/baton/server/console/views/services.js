@@ -23,6 +23,10 @@ export const load = async ({ api, parameters }) => ({ answer: await readBelow(ap
 
 const upOf = (service) => service.instances.filter((instance) => instance.status === 'UP');
 
+/** A client can store any status, even the name of an inherited property such as `constructor`. */
+const statusOf = ({ status }) =>
+  Object.hasOwn(STATUSES, status) ? badge(...STATUSES[status]) : badge(status || 'Unknown', 'warning');
+
 function addressOf({ address, port, sslPort }) {
   const host = address?.includes(':') && !address.startsWith('[') ? `[${address}]` : (address ?? '');
   return sslPort ? `${host}:${sslPort} (TLS)` : port ? `${host}:${port}` : host;
@@ -60,8 +64,8 @@ function Service({ service, filter }) {
   const columns = [
     { title: 'Instance', wide: true, cell: ({ path, id }) => html`<a data-match href=${treeLink(path)}>${id}</a>` },
     { title: 'Address', wide: true, cell: addressOf },
-    { title: 'Status', cell: (instance) => badge(...(STATUSES[instance.status] ?? [instance.status, 'warning'])) },
-    { title: 'Registered', cell: ({ registrationTimeUTC: time }) => (Number(time) > 0 ? when(Number(time)) : '–') },
+    { title: 'Status', cell: statusOf },
+    { title: 'Registered', cell: ({ registrationTimeUTC: time }) => (Number(time) === 0 ? '–' : when(Number(time))) },
     { title: 'Metadata', wide: true, cell: (instance) => html`<${Metadata} entries=${instance.metadata} />` },
     { title: '', number: true, cell: (instance) => html`<${SwitchButton} service=${service} instance=${instance} />` },
   ];

@@ -296,6 +296,56 @@ class ConsoleApplicationsIT {
         }
 
         @Test
+        void anInstanceWithAbsurdValuesSpoilsOnlyItsOwnRow() {
+            String instance = "{'name':'stock','id':'%s','registrationTimeUTC':%s,'baton':{'state':'%s'}}";
+            createJson("/absurd/stock/good", instance.formatted("good", System.currentTimeMillis(), "UP"));
+            createJson("/absurd/stock/latest", instance.formatted("latest", Long.MAX_VALUE, "UP"));
+            createJson("/absurd/stock/earliest", instance.formatted("earliest", Long.MIN_VALUE, "UP"));
+            createJson("/absurd/stock/wordy", instance.formatted("wordy", "'noon'", "UP"));
+            createJson("/absurd/stock/inherited", instance.formatted("inherited", 0, "constructor"));
+
+            browser.open("services?root=/absurd", "Updated at");
+            assertThat(browser.text()).contains("1 service with 5 instances");
+            assertThat(rowOf("good")).contains("Up", " ago");
+            for (String id : List.of("latest", "earliest", "wordy")) {
+                assertThat(rowOf(id)).contains("Invalid time", "Take out…");
+            }
+            assertThat(rowOf("inherited")).contains("constructor");
+            browser.checkOnEachScreen("services-absurd");
+        }
+
+        @Test
+        void aJobWithAbsurdTimesSpoilsOnlyItsOwnRow() {
+            String state = "{'cursor':0,'next':%d,'history':[{'outcome':'DONE','started':%<d,'ended':%<d}]}";
+            createJson("/times/jobs/good/state", state.formatted(System.currentTimeMillis()));
+            createJson("/times/jobs/latest/state", state.formatted(Long.MAX_VALUE - 1));
+            createJson("/times/jobs/earliest/state", state.formatted(Long.MIN_VALUE));
+            createJson("/times/jobs/mistyped/state", "{'cursor':0,'history':[],'schedule':{}}");
+
+            browser.open("jobs?root=/times&path=/times/jobs/latest", "Updated at");
+            assertThat(browser.text())
+                    .contains("3 jobs", "cannot parse /times/jobs/mistyped.")
+                    .doesNotContain("NaN");
+            assertThat(rowOf("good")).contains("Succeeded", " ago");
+            assertThat(rowOf("latest")).contains("Invalid time");
+            assertThat(rowOf("earliest")).contains("Invalid time");
+            browser.check("jobs-absurd");
+        }
+
+        /** Creates a znode with its parents. Single quotes in the data stand for double quotes. */
+        private void createJson(String path, String json) {
+            client.create(path, json.replace('\'', '"').getBytes(UTF_8), CreateOptions.DEFAULT.withParents());
+        }
+
+        /** Returns the text of the table row that starts with a name. */
+        private String rowOf(String name) {
+            return String.valueOf(browser.run(
+                    "return [...document.querySelectorAll('tr')].map(row => row.innerText.trim())"
+                            + ".find(text => text.startsWith(arguments[0]))",
+                    name));
+        }
+
+        @Test
         void aWrongPasswordDoesNotEnableChanges() {
             browser.open("tree", "Modified");
             browser.click("Read-only");

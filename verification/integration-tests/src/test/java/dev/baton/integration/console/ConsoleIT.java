@@ -397,6 +397,31 @@ class ConsoleIT {
         assertThat(browser.errors()).allMatch(message -> message.contains("TypeError"));
     }
 
+    /** The first write lacks a field that a cell's function reads, and the second has a stage that is not a number. */
+    @Test
+    @Order(1)
+    void aValueThatCannotBeShownSpoilsOnlyItsOwnCell() {
+        String writes = """
+                {"writes": [
+                  {"time": 1, "operation": "CREATE", "path": "/first"},
+                  {"time": 2, "operation": "CREATE", "path": "/second", "members_behind": [], "log_millis": {"toString": 0}},
+                  {"time": 3, "operation": "CREATE", "path": "/third", "members_behind": [7]}]}""";
+        browser.open("slow", "Busiest clients");
+        browser.run(
+                "window.writes = arguments[0]; const original = fetch;"
+                        + "window.fetch = async (url, options) => url.endsWith('/slow') ? new Response(window.writes) : original(url, options)",
+                writes);
+        browser.awaitText("member 7");
+        browser.awaitText("Cannot show this value");
+        assertThat(browser.text()).contains("/first", "/second", "/third");
+        assertThat(count("td .error")).isEqualTo(2);
+
+        browser.run("window.writes = arguments[0]", writes.replace("{\"toString\": 0}", "42"));
+        browser.awaitText("disk 42 ms");
+        assertThat(count("td .error")).isOne();
+        assertThat(browser.errors()).isNotEmpty().allMatch(message -> message.contains("TypeError"));
+    }
+
     /** Copying must also work without the Clipboard API, which browsers offer only over HTTPS and on localhost. */
     @Test
     @Order(1)
