@@ -40,6 +40,12 @@ final class ServiceAnswers {
     /** The depth of instances below the registry, if the name of their service has up to three path segments. */
     private static final int DEPTH_MAX = 4;
 
+    /**
+     * The maximum total length of the JSON Pointers in one document. Each repeats the names of all its ancestors, so
+     * those of a single znode could otherwise exhaust the heap.
+     */
+    private static final int POINTER_CHARS_MAX = 4 << 20;
+
     private ServiceAnswers() {}
 
     /** Lists the instances below {@code root}, and the services that have none. */
@@ -56,7 +62,8 @@ final class ServiceAnswers {
                 instances.add(instance(node.path(), fields));
             } else if (depth == 1 && node.stat().numChildren() == 0) {
                 vacant.add(ZnodePath.name(node.path()));
-            } else if (depth == 2 && node.owner() != 0) {
+            } else if (depth == 2 && (node.owner() != 0 || node.stat().dataLength() > 0)) {
+                // An empty persistent znode is part of a service's name. Anything else should be an instance.
                 damaged.add(node.path());
             }
         });
@@ -145,13 +152,22 @@ final class ServiceAnswers {
         return patched(data, changes);
     }
 
-    /** Returns the values other than null in a JSON document by their JSON Pointers, or none if it is not JSON. */
+    /**
+     * Returns the values other than null in a JSON document by their JSON Pointers, or none if it is not JSON or is too
+     * complex.
+     */
     private static Map<String, String> fieldsOf(byte @Nullable [] json) {
         Map<String, String> fields = new HashMap<>();
+        int pointerChars = 0;
         try (JsonParser in = JSON.createParser(json == null ? new byte[0] : json)) {
             for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
                 if (token.isScalarValue() && token != JsonToken.VALUE_NULL) {
-                    fields.put(pointer(in), in.getText());
+                    String pointer = pointer(in);
+                    pointerChars += pointer.length();
+                    if (pointerChars > POINTER_CHARS_MAX) {
+                        return Map.of();
+                    }
+                    fields.put(pointer, in.getText());
                 }
             }
             return fields;

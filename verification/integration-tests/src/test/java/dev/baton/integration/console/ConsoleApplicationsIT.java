@@ -315,6 +315,22 @@ class ConsoleApplicationsIT {
         }
 
         @Test
+        void anInstanceThatCannotBeParsedIsNamed() {
+            String instance = "{'name':'stock','id':'a','registrationTimeUTC':1,'payload':%s}";
+            createJson("/unparsed/stock/good", instance.formatted("'fine'"));
+            createJson("/unparsed/stock/deep", instance.formatted("[".repeat(10_000) + "]".repeat(10_000)));
+            createJson("/unparsed/stock/text", "not JSON");
+            // Each element's JSON Pointer repeats the long name, so together they would take 8 GB.
+            String wide = "{'" + "x".repeat(40_000) + "':[" + "0,".repeat(200_000) + "0]}";
+            createJson("/unparsed/stock/wide", instance.formatted(wide));
+
+            browser.open("services?root=/unparsed", "Updated at");
+            assertThat(browser.text())
+                    .contains("1 service with 1 instance")
+                    .contains("cannot parse /unparsed/stock/deep, /unparsed/stock/text, /unparsed/stock/wide.");
+        }
+
+        @Test
         void aJobWithAbsurdTimesSpoilsOnlyItsOwnRow() {
             String state = "{'cursor':0,'next':%d,'history':[{'outcome':'DONE','started':%<d,'ended':%<d}]}";
             createJson("/times/jobs/good/state", state.formatted(System.currentTimeMillis()));
