@@ -4,6 +4,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
+import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.FailureLog;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -180,14 +182,19 @@ final class DeadLetterStore<T> {
         });
     }
 
-    CompletableFuture<List<DeadLetter<T>>> list(BatonClient view) {
+    /** @param refused called for each dead letter that the client may not read. If it throws, the listing fails */
+    CompletableFuture<List<DeadLetter<T>>> list(BatonClient view, Consumer<NoAuthException> refused) {
         List<DeadLetter<T>> letters = new ArrayList<>();
         return find(view, null)
                 .thenCompose(found -> Batches.forEach(
                         found,
-                        letter -> letter.read()
-                                .thenAccept(letters::add)
-                                .exceptionally(error -> Failures.ignoring(NoNodeException.class, error))))
+                        letter -> letter.read().thenAccept(letters::add).exceptionally(error -> {
+                            if (CallbackFuture.unwrapped(error) instanceof NoAuthException refusal) {
+                                refused.accept(refusal);
+                                return null;
+                            }
+                            return Failures.ignoring(NoNodeException.class, error);
+                        })))
                 .thenApply(done -> letters.stream()
                         .sorted(Comparator.comparing(DeadLetter::failedAt))
                         .toList());
@@ -250,6 +257,7 @@ final class DeadLetterStore<T> {
                         view.existsAsync(layout.path),
                         (notes, stat) -> notes.stream()
                                 .filter(note -> note.isParked()
+                                        && note.item().startsWith(QueueLayout.PREFIX)
                                         && note.incarnation()
                                                 == stat.map(Stat::czxid).orElse(0L))
                                 .sorted(Comparator.comparing(ItemNote::item))

@@ -4,9 +4,11 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.DeadlineExceededException;
+import dev.baton.client.error.NoAuthException;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * A work queue with at-least-once delivery, retries and dead letters: each item is kept until a consumer has processed
@@ -363,7 +366,20 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Asynchronous version of {@link #deadLetters}. */
     @CheckReturnValue
     public CompletableFuture<List<DeadLetter<T>>> deadLettersAsync() {
-        return context.call(view -> deadLetters.list(view));
+        return context.call(view -> deadLetters.list(view, refusal -> {
+            throw refusal;
+        }));
+    }
+
+    /**
+     * Like {@link #deadLetters}, but omits the dead letters that this client lacks permission to read.
+     *
+     * @param refused called on the event loop for each omitted dead letter
+     */
+    @InternalApi
+    public List<DeadLetter<T>> readableDeadLetters(Consumer<NoAuthException> refused) {
+        Objects.requireNonNull(refused, "refused");
+        return context.awaitRead("deadLetters", path, () -> context.call(view -> deadLetters.list(view, refused)));
     }
 
     /**

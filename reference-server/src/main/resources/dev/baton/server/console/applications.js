@@ -41,15 +41,20 @@ export const badge = (label, level = 'quiet') => html`<span class="badge ${level
  * @param answer the result of `readBelow`
  */
 export function Page({ title, summary, answer: { roots, refused = [], damaged = [], failure }, children }) {
-  const refusal = `This list is incomplete: you do not have permission to read ${refused.join(', ')}.`;
   const damage = `This list is incomplete: cannot parse ${damaged.join(', ')}.`;
   return html`
     <h1>${title}</h1>
     ${!failure && html`<p class="quiet">${summary}</p>`}
     <${ScopeForm} roots=${roots} />
-    ${refused.length > 0 && html`<${Failure} error=${{ denied: true, message: refusal }} />`}
+    <${Refused} paths=${refused} />
     ${damaged.length > 0 && html`<p class="notice error">${damage}</p>`}
     ${failure ? html`<${Failure} error=${failure} />` : children}`;
+}
+
+/** Names the znodes that a list omits because the operator may not read them, if there are any. */
+export function Refused({ paths }) {
+  const message = `This list is incomplete: you do not have permission to read ${paths.join(', ')}.`;
+  return paths.length > 0 && html`<${Failure} error=${{ denied: true, message }} />`;
 }
 
 function ScopeForm({ roots }) {

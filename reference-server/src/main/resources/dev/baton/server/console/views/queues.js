@@ -1,6 +1,6 @@
 /** Shows the work queues, and requeues and purges their dead letters. */
 
-import { Opener, Page, badge, matching, noneOf, readBelow } from '../applications.js';
+import { Opener, Page, Refused, badge, matching, noneOf, readBelow } from '../applications.js';
 import { Filter, Table, html, when } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { counted, duration, number, word } from '../format.js';
@@ -35,8 +35,9 @@ async function loadDeadLetters(api, { queue: path, deadLetters: count }, last) {
     return last;
   }
   try {
-    const { letters } = await api.read('dead_letters', { path });
-    return { path, letters: letters.reverse(), expires: Date.now() + letters.length * RELOAD_MILLIS_PER_LETTER };
+    const { letters, refused } = await api.read('dead_letters', { path });
+    const expires = Date.now() + letters.length * RELOAD_MILLIS_PER_LETTER;
+    return { path, letters: letters.reverse(), refused, expires };
   } catch (failure) {
     return { path, failure };
   }
@@ -81,20 +82,21 @@ const consumers = ({ claimed, idleConsumers: idle, oldest }) =>
 
 function DeadLetters({ queue }) {
   const { state, update } = usePage();
-  const { letters, failure } = state.dead;
+  const { letters, refused, failure } = state.dead;
   if (failure) {
     return html`
       <${Failure} error=${failure} />
       <${LetterButton} verb="Requeue" queue=${queue} letters=${null}>Requeue all…<//>`;
   }
-  if (letters.length === 0) {
+  if (letters.length === 0 && refused.length === 0) {
     return html`<p class="quiet">This queue has no dead letters.</p>`;
   }
   const found = matching(letters, state.letterFilter, (letter) => `${letter.id} ${letter.lastError} ${letter.value}`);
-  const all = found.length === letters.length;
+  const all = found.length === letters.length && refused.length === 0;
   const start = state.start < found.length ? state.start : 0;
   const turnTo = (first) => update({ start: first });
   return html`
+    <${Refused} paths=${refused} />
     <div class="row scope">
       <${Filter} hint="Filter by error, value or ID" value=${state.letterFilter}
         changed=${(letterFilter) => update({ letterFilter, start: 0 })} />

@@ -134,7 +134,7 @@ final class ClientAnswers {
         String root = request.parameters().getOrDefault("root", Queues.DEFAULT_ROOT);
         Queues queues = new Queues(client, root);
         List<?> rows = queues.statuses().stream().map(Queues.table()::object).toList();
-        return Map.of("roots", List.of(root), "queues", rows, "refused", queues.refused());
+        return Map.of("roots", List.of(root), "queues", rows, "refused", queues.refused(), "damaged", queues.damaged());
     }
 
     private static Map<String, Object> deadLetters(BatonClient client, ConsoleRequest request) {
@@ -146,7 +146,7 @@ final class ClientAnswers {
                     row.put("value", value.substring(0, VALUE_CHARS_MAX) + "…");
                 }
             }
-            return Map.of("letters", rows);
+            return Map.of("letters", rows, "refused", letters.refused());
         }
     }
 

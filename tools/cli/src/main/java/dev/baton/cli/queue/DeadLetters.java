@@ -9,6 +9,8 @@ import dev.baton.recipes.queue.WorkQueue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** The dead letters of one queue, for {@code baton queues} and the console. */
@@ -19,6 +21,7 @@ public final class DeadLetters implements AutoCloseable {
     private static final int ERROR_CHARS_MAX = 512;
 
     private final WorkQueue<String> queue;
+    private final SortedSet<String> refused = new TreeSet<>();
 
     /** @throws dev.baton.cli.CommandException if there is no queue at the path */
     public DeadLetters(BatonClient client, String path) {
@@ -29,9 +32,14 @@ public final class DeadLetters implements AutoCloseable {
         return queue.status().deadLetters();
     }
 
-    /** Returns the dead letters, oldest first. */
+    /** Returns the dead letters that the client is permitted to read, oldest first. */
     public List<DeadLetter<String>> list() {
-        return queue.deadLetters();
+        return queue.readableDeadLetters(refusal -> refused.add(String.valueOf(refusal.path())));
+    }
+
+    /** Returns the znodes of the dead letters that {@link #list} was not permitted to read. */
+    public List<String> refused() {
+        return List.copyOf(refused);
     }
 
     /** Requeues without reading the dead letters first, because an outage can leave a whole queue of them. */

@@ -42,6 +42,7 @@ public final class Queues {
 
     private final SortedSet<String> queues = new TreeSet<>();
     private final SortedSet<String> refused = new TreeSet<>();
+    private final SortedSet<String> damaged = new TreeSet<>();
     private final BatonClient client;
 
     /** Searches for the queues. */
@@ -72,7 +73,7 @@ public final class Queues {
         }
     }
 
-    /** Reads the status of each queue that the client is permitted to read. */
+    /** Reads the status of each queue, except for the {@link #refused} and {@link #damaged} ones. */
     public List<QueueStatus> statuses() {
         List<QueueStatus> statuses = new ArrayList<>();
         for (String path : queues) {
@@ -80,6 +81,10 @@ public final class Queues {
                 statuses.add(queue.status());
             } catch (NoAuthException e) {
                 refused.add(Objects.requireNonNullElse(e.path(), path));
+            } catch (IllegalArgumentException e) {
+                // Paths are derived from what clients have written: the znode ".-state" implies a queue named ".", and
+                // the data of a state znode determines the path of the claims.
+                damaged.add(path);
             }
         }
         return statuses;
@@ -88,6 +93,11 @@ public final class Queues {
     /** Returns the znodes that the client was not permitted to read, which may hide queues. */
     public List<String> refused() {
         return List.copyOf(refused);
+    }
+
+    /** Returns the queues that {@link #statuses} has omitted because their znodes are malformed. */
+    public List<String> damaged() {
+        return List.copyOf(damaged);
     }
 
     /**

@@ -63,8 +63,7 @@ public final class QueuesCommand implements Callable<Integer> {
         }
         BatonClient client = baton.client();
         if (actions == 0) {
-            list(new Queues(client, path));
-            return ExitCode.OK;
+            return list(new Queues(client, path));
         }
         try (DeadLetters letters = new DeadLetters(client, path)) {
             if (requeue && id == null) {
@@ -77,27 +76,36 @@ public final class QueuesCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private void list(Queues queues) {
+    private int list(Queues queues) {
         List<QueueStatus> rows = queues.statuses();
         if (!rows.isEmpty() || queues.refused().isEmpty()) {
             baton.printer().print(Queues.table(), rows);
         }
+        queues.damaged().forEach(queue -> baton.printNote("Cannot parse the znodes of the queue " + queue + "."));
         Subtree.requireNone(queues.refused());
+        if (!queues.damaged().isEmpty()) {
+            return ExitCode.FAILED;
+        }
         if (rows.isEmpty()) {
             baton.printNote("There is no queue at or below " + path + ".");
         }
+        return ExitCode.OK;
     }
 
     private void deadLetters(DeadLetters all) {
         List<DeadLetter<String>> letters = all.list().stream()
                 .filter(letter -> id == null || letter.id().equals(id))
                 .toList();
+        if (dead && !letters.isEmpty()) {
+            baton.printer().print(DeadLetters.table(), letters);
+        }
+        Subtree.requireNone(all.refused());
         if (letters.isEmpty() && id != null) {
             throw new CommandException(ExitCode.NO_ZNODE, "The queue " + path + " has no dead letter " + id + ".");
         }
         if (dead) {
-            baton.printer().print(DeadLetters.table(), letters);
             if (letters.isEmpty()) {
+                baton.printer().print(DeadLetters.table(), letters);
                 baton.printNote("The queue " + path + " has no dead letters.");
             }
             return;

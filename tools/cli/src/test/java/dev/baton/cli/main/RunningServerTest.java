@@ -214,6 +214,39 @@ class RunningServerTest {
     }
 
     @Test
+    void queuesNamesADamagedQueueAndListsTheOthers() {
+        CreateOptions withParents = CreateOptions.DEFAULT.withParents();
+        for (String queue : List.of("good", "garbled", ".")) {
+            client.create("/damaged/" + queue + "-state/waiters", null, withParents);
+        }
+        client.setData("/damaged/garbled-state", "\n/".getBytes(StandardCharsets.UTF_8));
+
+        assertThat(run(ExitCode.FAILED, "queues /damaged")).contains("/damaged/good");
+        assertThat(err.toString()).contains("queue /damaged/garbled.", "queue /damaged/..");
+    }
+
+    @Test
+    void queuesNamesAProtectedDeadLetterAndListsTheOthers() throws InterruptedException {
+        addDeadLetter("/guarded");
+        String secret = "/guarded-dead/queue-0000000007~1~1";
+        client.create(secret, null, CreateOptions.DEFAULT.withAcl(List.of(new Acl(Perms.ADMIN, AclId.ANYONE))));
+
+        assertThat(run(ExitCode.NO_RIGHT, "queues --dead /guarded")).contains("poison");
+        assertThat(err.toString()).contains("Insufficient permission", secret);
+        run(ExitCode.NO_RIGHT, "queues --purge --yes /guarded");
+        assertThat(client.getChildren("/guarded-dead").names()).hasSize(2);
+    }
+
+    @Test
+    void queuesIgnoresOtherZnodesAmongTheNotesOfParkedItems() throws InterruptedException {
+        addDeadLetter("/noted");
+        String incarnation = Long.toString(client.exists("/noted").orElseThrow().czxid(), Character.MAX_RADIX);
+        create("/noted-state/0/.~" + incarnation + "~" + Long.toString(Long.MAX_VALUE, Character.MAX_RADIX), "");
+
+        assertThat(run(0, "queues --dead /noted")).contains("poison");
+    }
+
+    @Test
     void queuesRequeuesEverythingAfterAnOutageHasFilledTheQueue() throws InterruptedException {
         var options =
                 WorkQueueOptions.DEFAULT.withMaxAttempts(1).withMaxItems(1).withMaxDeadLetters(1);

@@ -348,6 +348,20 @@ class ConsoleApplicationsIT {
             browser.check("jobs-absurd");
         }
 
+        @Test
+        void aQueueOrADeadLetterThatCannotBeReadIsNamed() {
+            createJson("/mixed/.-state/waiters", "");
+            createJson("/mixed/orders-dead/queue-0000000001~1~1", "");
+            client.create(
+                    "/mixed/orders-dead/queue-0000000002~2~1", null, CreateOptions.DEFAULT.withAcl(List.of(OPERATOR)));
+
+            browser.open("queues?root=/mixed&path=/mixed/orders", "Updated at");
+            assertThat(browser.text())
+                    .contains("1 queue with", "cannot parse /mixed/..", "the dead letter is corrupt")
+                    .contains("permission to read /mixed/orders-dead/queue-0000000002~2~1.");
+            browser.check("queues-unreadable");
+        }
+
         /** Creates a znode with its parents. Single quotes in the data stand for double quotes. */
         private void createJson(String path, String json) {
             client.create(path, json.replace('\'', '"').getBytes(UTF_8), CreateOptions.DEFAULT.withParents());
