@@ -15,10 +15,12 @@ import dev.baton.wire.path.ZnodePath;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -144,7 +146,8 @@ public final class LockInspector {
                 request(client.getChildrenAsync(path), children -> listed(path, children.names()));
             }
             if (pendingCount == 0) {
-                result.complete(entries());
+                // Unlike complete(entries()), this fails the result if entries() throws, so the caller does not hang.
+                result.completeAsync(this::entries, Runnable::run);
             }
         }
 
@@ -215,9 +218,10 @@ public final class LockInspector {
 
         private List<LockParticipant> inOrder(String path) {
             Map<String, LockParticipant> participants = found.getOrDefault(path, Map.of());
-            return QueuePosition.inOrder(List.copyOf(participants.keySet())).stream()
-                    .map(participants::get)
-                    .toList();
+            Set<String> names = new LinkedHashSet<>(QueuePosition.inOrder(List.copyOf(participants.keySet())));
+            // A name whose number overflows an int has no position. List it last, where Curator would queue it.
+            names.addAll(participants.keySet());
+            return names.stream().map(participants::get).toList();
         }
 
         /**

@@ -55,6 +55,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -244,6 +245,19 @@ class RunningServerTest {
         create("/noted-state/0/.~" + incarnation + "~" + Long.toString(Long.MAX_VALUE, Character.MAX_RADIX), "");
 
         assertThat(run(0, "queues --dead /noted")).contains("poison");
+    }
+
+    @Test
+    @Timeout(60)
+    void locksListsAParticipantWhoseSequenceNumberOverflows() {
+        CreateOptions ephemeral = CreateOptions.of(CreateMode.EPHEMERAL).withParents();
+        client.create("/overflow/good/lock-0000000001", null, ephemeral);
+        client.create("/overflow/good/lock-9999999999", null, ephemeral);
+        client.create("/overflow/odd/lock-9999999999", null, ephemeral);
+
+        assertThat(run(0, "locks /overflow -o ndjson"))
+                .contains("/overflow/good/lock-0000000001", "/overflow/odd/lock-9999999999")
+                .doesNotContain("/overflow/good/lock-9999999999");
     }
 
     @Test
