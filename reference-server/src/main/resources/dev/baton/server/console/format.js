@@ -71,8 +71,12 @@ export function bytes(value) {
   return `${size >= 10 || unit === 0 ? Math.round(size) : size.toFixed(1)} ${['B', 'kB', 'MB', 'GB', 'TB'][unit]}`;
 }
 
-/** Quotes a string as one shell word. Clients choose znode names, and operators paste our commands into a shell. */
-export const word = (value) => (/^[\w%+,./:=@-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`);
+/**
+ * Quotes a string as one shell word. Clients choose znode names, and operators paste our commands into a shell. Each
+ * quote is escaped outside the quotes, and so is each backslash that fish would interpret inside them.
+ */
+export const word = (value) =>
+  /^[\w%+,./:=@-]+$/.test(value) ? value : `'${value.replace(/'|\\(?=['\\]|$)/g, "'\\$&'")}'`;
 
 /** Decodes a Base64 string into bytes, or returns null. */
 export function decoded(base64) {

@@ -722,9 +722,9 @@ class ConsoleIT {
     @Test
     @Order(2)
     void aNameOfAZnodeIsOneWordOfTheCommandsToCopy() throws InterruptedException {
-        client.create("/it's $(reboot); a", text("1"));
-        browser.open("tree?path=%2Fit%27s%20%24(reboot)%3B%20a&history", "Created");
-        String quoted = "'/it'\\''s $(reboot); a'";
+        client.create("/it's $(reboot); a\\", text("1"));
+        browser.open("tree?path=%2Fit%27s%20%24(reboot)%3B%20a%5C&history", "Created");
+        String quoted = "'/it'\\''s $(reboot); a'\\\\''";
         assertThat(browser.text()).contains("baton get -s " + quoted, "baton log blame " + quoted + " --from /");
         assertThat(browser.errors()).isEmpty();
     }
