@@ -212,8 +212,8 @@ public final class ClientAcceptor {
     /**
      * Closes a connection whose handshake is not advancing, and returns whether there was one.
      *
-     * @param probe whether it must be one of the extra connections for probes, or must not. A client that took the place
-     *     of a probe would keep one of the reserved descriptors
+     * @param probe whether it must be one of the extra connections for probes, or must not. A client that took the
+     *     place of a probe would keep one of the reserved descriptors
      */
     private boolean evict(boolean probe) {
         Stream<PendingConnection> candidates =

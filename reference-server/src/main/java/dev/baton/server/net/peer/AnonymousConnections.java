@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AnonymousConnections {
     /** The limit for each of the election, quorum and observer ports. */
-    static final int PER_PORT_MAX = 64;
+    private static final int PER_PORT_MAX = 64;
 
     /**
      * How many connections from a member's host do not count against it. Otherwise a stranger with 64 addresses would
@@ -85,6 +85,7 @@ final class AnonymousConnections {
         candidates.forEach(connection -> counts.merge(connections.get(connection), 1, Integer::sum));
         int ofNewHost = counts.merge(newHost, 1, Integer::sum);
         int most = Collections.max(counts.values());
+        // Within its allowance, a member's host loses nothing, even if descriptors are so short that it is the busiest.
         List<PeerConnection> ofBusiest = candidates.stream()
                 .filter(connection -> most > 0 && Objects.equals(counts.get(connections.get(connection)), most))
                 .toList();
