@@ -4,7 +4,6 @@ import dev.baton.server.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -53,7 +52,7 @@ public final class DiskFault {
         while (!disk.exists(existing) && existing.getParent() != null) {
             existing = existing.getParent();
         }
-        if (disk.totalBytes(existing) == 0 || !Files.isDirectory(existing) || !Files.isWritable(existing)) {
+        if (disk.totalBytes(existing) == 0 || !disk.isWritableDirectory(existing)) {
             return null;
         }
         if (disk.freeBytes(existing) < FREE_BYTES_MIN) {

@@ -147,6 +147,11 @@ public interface FileOpener {
         return dir.toFile().getUsableSpace();
     }
 
+    /** Returns whether a path is a directory to which this process has permission to write. */
+    default boolean isWritableDirectory(Path path) {
+        return Files.isDirectory(path) && Files.isWritable(path);
+    }
+
     /** Returns whether a file can be created in this directory, by trying it. */
     default boolean canCreateFileIn(Path dir) {
         try {
