@@ -33,15 +33,16 @@ public final class EnsembleProbe {
      * wrong thing if they mistook a slow member for a missing one.
      *
      * @param others the servers to ask besides those in the connect string
+     * @param lastList the members to ask if no server lists them now
      */
-    public static EnsembleState runPatiently(BatonCommand baton, List<ServerAddress> others)
+    public static EnsembleState runPatiently(BatonCommand baton, List<ServerAddress> others, List<Member> lastList)
             throws InterruptedException {
-        return run(baton, new ServerQueries(baton, false), others, List.of());
+        return run(baton, new ServerQueries(baton, false), others, lastList);
     }
 
     /** Like {@link #runPatiently}, but prints the notes, and fails if no server is listening. */
     public static EnsembleState require(BatonCommand baton) throws InterruptedException {
-        EnsembleState ensemble = runPatiently(baton, List.of());
+        EnsembleState ensemble = runPatiently(baton, List.of(), List.of());
         ensemble.notes().forEach(baton::printNote);
         if (ensemble.members().stream().noneMatch(MemberState::isAnswering)) {
             baton.requireListener();

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
         name = "restart",
         description = {
             "Restarts the members one at a time, the leader last.",
-            "Runs your command for each member, and waits until that member is back in sync and accepts a client.",
+            "Runs your command for each member, and waits until that member is back in sync and answers a client's read.",
             "A Baton leader transfers leadership before it is restarted.",
             "If the edited files remove members, it names the servers that you can stop."
         },
@@ -91,6 +91,9 @@ public final class RestartCommand implements Callable<Integer> {
     /** Whether a member that refuses this command's read after its restart stops the command. */
     private boolean requiresReads;
 
+    /** The member list to use once no session can read it and no admin port provides it; empty to wait instead. */
+    private List<Member> lastList = List.of();
+
     public RestartCommand(BatonCommand baton) {
         this.baton = baton;
     }
@@ -113,6 +116,7 @@ public final class RestartCommand implements Callable<Integer> {
         Set<MemberState> failing = checkClientPorts(ports, ensemble);
         // A member that clients cannot use goes first, so that no other one is touched unless the restart cures it.
         members.sort(Comparator.comparing(MemberState::isLeader).thenComparing(state -> !failing.contains(state)));
+        lastList = allowsRefusedReads ? ensemble.namedMembers() : List.of();
         if (dryRun) {
             members.forEach(member -> baton.printLine(commandOf(member)));
             return ExitCode.OK;
@@ -201,7 +205,7 @@ public final class RestartCommand implements Callable<Integer> {
     /** Also queries the given members, because a restarted server may no longer list the leader. */
     private EnsembleState probe(List<MemberState> members) throws InterruptedException {
         return EnsembleProbe.runPatiently(
-                baton, members.stream().map(MemberState::address).toList());
+                baton, members.stream().map(MemberState::address).toList(), lastList);
     }
 
     /**
@@ -390,18 +394,22 @@ public final class RestartCommand implements Callable<Integer> {
             if (port == null || !port.isAnswering() && formerPort != null) {
                 port = formerPort;
             }
-            Problem problem = null;
-            if (awaited == null && now != null && port != null) {
-                problem = tryClient(port.address(), ensemble);
+            ServerAddress tried = port == null ? servingAddressOf(ensemble) : port.address();
+            Problem problem = awaited == null && now != null && tried != null ? tryClient(tried, ensemble) : null;
+            if (isRefusal(problem) && requiresReads) {
                 // A single refusal may only mean that an election has closed the connection.
-                refusals = isRefusal(problem) ? refusals + 1 : 0;
-                if (requiresReads && refusals == STEADY_PROBES) {
-                    throw stopped("Since its restart, " + now.describe() + " refuses this command's read: " + problem
-                            + ". Correct its settings, or if that is intended, add --allow-refused-reads.");
+                if (++refusals == STEADY_PROBES) {
+                    throw stopped("Since the restart of " + member.describe() + ", " + tried + " refuses this command's"
+                            + " read: " + problem + ". Correct the settings, or if that is intended, add"
+                            + " --allow-refused-reads.");
                 }
-                boolean accepts = problem == null || isRefusal(problem) && !requiresReads;
-                awaited = accepts ? null : port.address() + " to accept a client (" + problem + ")";
-            } else if (awaited == null && atStart.isReachable() && !ensemble.isReachable()) {
+                awaited = tried + " to answer a read (" + problem + ")";
+            } else if (problem != null && port != null && !isRefusal(problem)) {
+                awaited = tried + " to accept a client (" + problem + ")";
+            } else if (awaited == null
+                    && (now == null || port == null)
+                    && atStart.isReachable()
+                    && !ensemble.isReachable()) {
                 awaited = baton.servers() + " to accept a client again";
             }
             if (awaited != null) {
@@ -415,15 +423,37 @@ public final class RestartCommand implements Callable<Integer> {
                     baton.printNote(member.address() + " is serving. Cannot verify that it restarted, because its"
                             + " admin port is unreachable.");
                 }
-                if (now != null && (port == null || problem != null)) {
-                    String reason = problem == null
-                            ? "Its address is not in --connect, and this machine cannot reach it directly."
-                            : "It refuses this command's read: " + problem + ".";
+                String reason = now == null ? null : whyUnchecked(port, problem, ensemble);
+                if (reason != null) {
                     baton.printNote("Not checked: whether " + member.describe() + " accepts clients. " + reason);
                 }
                 return removedFrom(ensemble, members);
             }
         }
+    }
+
+    /** Returns why this command has not seen a member answer a read, or null if it has. */
+    private static @Nullable String whyUnchecked(
+            @Nullable MemberState port, @Nullable Problem problem, EnsembleState ensemble) {
+        if (isRefusal(problem)) {
+            return "This command's read is refused: " + problem + ".";
+        }
+        if (port == null) {
+            return "Its address is not in --connect, and this machine cannot reach it directly.";
+        }
+        return refusesSessions(port, ensemble) ? "New sessions are refused at the moment." : null;
+    }
+
+    /**
+     * Returns an address in the connect string that is serving, or null. It stands in for the members that this machine
+     * cannot reach directly, since a tunnel or a load balancer leads to at least one of them.
+     */
+    private static @Nullable ServerAddress servingAddressOf(EnsembleState ensemble) {
+        return ensemble.clientPorts().stream()
+                .filter(port -> port.isServing() && !refusesSessions(port, ensemble))
+                .map(MemberState::address)
+                .findFirst()
+                .orElse(null);
     }
 
     /**
@@ -458,6 +488,8 @@ public final class RestartCommand implements Callable<Integer> {
     /** Tries the client ports before the first restart, and returns the members that a client cannot use. */
     private Set<MemberState> checkClientPorts(Map<MemberState, MemberState> ports, EnsembleState ensemble) {
         Set<MemberState> failing = new HashSet<>();
+        ServerAddress serving = servingAddressOf(ensemble);
+        requiresReads = !allowsRefusedReads && serving != null && tryClient(serving, ensemble) == null;
         ports.forEach((state, port) -> {
             Problem problem = port.isAnswering() ? tryClient(port.address(), ensemble) : port.problem();
             if (problem != null) {

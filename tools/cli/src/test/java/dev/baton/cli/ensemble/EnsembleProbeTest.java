@@ -199,7 +199,7 @@ class EnsembleProbeTest {
                 "BATON_ADMIN", "http://{host}:" + http.getAddress().getPort(),
                 "BATON_AUTH", "digest:super:secret");
         try (BatonCommand baton = new BatonCommand(new Settings(variables, Path.of("/nonexistent")))) {
-            EnsembleProbe.runPatiently(baton, List.of());
+            EnsembleProbe.runPatiently(baton, List.of(), List.of());
         } finally {
             http.stop(0);
         }
@@ -234,7 +234,7 @@ class EnsembleProbeTest {
                 "BATON_TIMEOUT",
                 "60");
         try (BatonCommand baton = new BatonCommand(new Settings(variables, Path.of("/nonexistent")))) {
-            return EnsembleProbe.runPatiently(baton, List.of());
+            return EnsembleProbe.runPatiently(baton, List.of(), List.of());
         }
     }
 

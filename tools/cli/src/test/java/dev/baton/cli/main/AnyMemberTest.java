@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.LoadBalancer;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.config.Settings;
 import dev.baton.cli.net.FourLetterWord;
@@ -18,7 +19,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -134,40 +134,9 @@ class AnyMemberTest {
 
     /** Starts a proxy that sends each connection to the next member. Returns its port. */
     private int balance(ToIntFunction<BatonServer> portOf) throws IOException {
-        ServerSocket listener = keep(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
-        List<Integer> ports = servers.values().stream().map(portOf::applyAsInt).toList();
-        daemon(() -> {
-            for (int next = 0; ; next++) {
-                Socket in = listener.accept();
-                Socket out = new Socket(InetAddress.getLoopbackAddress(), ports.get(next % ports.size()));
-                daemon(() -> copy(in, out));
-                daemon(() -> copy(out, in));
-            }
-        });
-        return listener.getLocalPort();
-    }
-
-    private static void copy(Socket from, Socket to) throws IOException {
-        try (from;
-                to) {
-            from.getInputStream().transferTo(to.getOutputStream());
-        }
-    }
-
-    private interface Io {
-        void run() throws IOException;
-    }
-
-    private static void daemon(Io work) {
-        Thread thread = new Thread(() -> {
-            try {
-                work.run();
-            } catch (IOException closed) {
-                // The other direction or the test has closed the socket.
-            }
-        });
-        thread.setDaemon(true);
-        thread.start();
+        return keep(new LoadBalancer(
+                        servers.values().stream().map(portOf::applyAsInt).toList()))
+                .port();
     }
 
     private Result run(String line) {

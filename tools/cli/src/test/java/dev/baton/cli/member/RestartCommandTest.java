@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.LoadBalancer;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.config.Settings;
 import dev.baton.cli.ensemble.EnsembleState;
@@ -54,6 +55,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs commands that do not restart the member. The runbook's tests restart real ones. */
 class RestartCommandTest {
+    private static final ServerOptions REQUIRING_DIGEST =
+            ServerOptions.DEFAULT.with("enforce.auth.enabled", "true").with("enforce.auth.schemes", "digest");
+
     @TempDir
     Path dir;
 
@@ -321,12 +325,20 @@ class RestartCommandTest {
         }
     }
 
-    /** Starts three members, and returns what restarts one of them with the options of that moment. */
-    private IntConsumer startThree(int adminPort, String host, Supplier<ServerOptions> options)
+    /**
+     * Starts three members, and returns what restarts one of them with the options of that moment.
+     *
+     * @param host the host in the member list
+     * @param clientHost the only address at which the members accept clients
+     */
+    private IntConsumer startThree(int adminPort, String host, String clientHost, Supplier<ServerOptions> options)
             throws InterruptedException {
+        List<Integer> clientPorts = List.of(reservePort(), reservePort(), reservePort());
         EnsembleConfig three = EnsembleConfig.of(IntStream.rangeClosed(1, 3)
-                .mapToObj(id -> EnsembleMember.of(id, host, reservePort(), reservePort())
-                        .withClientAddress(host, reservePort()))
+                .mapToObj(id -> EnsembleMember.of(id, host, reservePort(), reservePort()))
+                .map(member -> host.equals(clientHost)
+                        ? member.withClientAddress(host, clientPorts.get((int) member.serverId() - 1))
+                        : member)
                 .toList());
         IntConsumer starter = id -> {
             if (running.containsKey(id)) {
@@ -336,7 +348,12 @@ class RestartCommandTest {
                     .with(AdminOptions.ENABLED, true)
                     .with(AdminOptions.HOST, "127.0.0.1")
                     .with(AdminOptions.PORT, id == 1 ? adminPort : 0);
-            running.put(id, start(base, three, id));
+            running.put(
+                    id,
+                    BatonServer.start(base.withDataDir(dir.resolve(Integer.toString(id)))
+                            .withEnsembleConfig(three, id)
+                            .withClientAddressOf(
+                                    three.member(id).withClientAddress(clientHost, clientPorts.get(id - 1)))));
         };
         IntStream.rangeClosed(1, 3).forEach(starter);
         for (BatonServer server : running.values()) {
@@ -357,9 +374,10 @@ class RestartCommandTest {
         int adminPort = reservePort();
         AtomicReference<ServerOptions> options = new AtomicReference<>(ServerOptions.DEFAULT);
         List<Integer> restarted = new ArrayList<>();
-        IntConsumer starter = startThree(adminPort, "127.0.0.1", options::get).andThen(restarted::add);
+        IntConsumer starter =
+                startThree(adminPort, "127.0.0.1", "127.0.0.1", options::get).andThen(restarted::add);
         Settings settings = settings(running.get(1).connectString(), adminPort);
-        options.set(ServerOptions.DEFAULT.with("enforce.auth.enabled", "true").with("enforce.auth.schemes", "digest"));
+        options.set(REQUIRING_DIGEST);
 
         assertThat(restartOnRequest(settings, "60", starter)).as("%s", err).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString()).contains("requires authentication", "add --allow-refused-reads");
@@ -373,7 +391,7 @@ class RestartCommandTest {
         // From now on, this command has never been able to read.
         err.getBuffer().setLength(0);
         assertThat(restartOnRequest(settings, "60", starter)).as("%s", err).isEqualTo(ExitCode.OK);
-        assertThat(err.toString()).contains("Not checked: whether member 1 ", "It refuses this command's read");
+        assertThat(err.toString()).contains("Not checked: whether member 1 ", "This command's read is refused");
 
         err.getBuffer().setLength(0);
         assertThat(restartOnRequest(settings, "60", starter, "--auth", "digest:operator:secret"))
@@ -382,12 +400,43 @@ class RestartCommandTest {
         assertThat(err.toString()).doesNotContain("Not checked");
     }
 
+    @Test
+    @Tag("extended")
+    void aRefusalStopsTheRestartBehindATunnelToo() throws Exception {
+        int adminPort = reservePort();
+        AtomicReference<ServerOptions> options = new AtomicReference<>(ServerOptions.DEFAULT);
+        IntConsumer starter = startThree(adminPort, "127.0.0.2", "127.0.0.1", options::get);
+        try (LoadBalancer tunnel = new LoadBalancer(List.of(running.get(1).clientPort()))) {
+            Settings settings = settings("127.0.0.1:" + tunnel.port(), adminPort);
+            assertThat(restartOnRequest(settings, "60", starter)).as("%s", err).isEqualTo(ExitCode.OK);
+            assertThat(err.toString()).contains("cannot reach it directly");
+
+            options.set(REQUIRING_DIGEST);
+
+            assertThat(restartOnRequest(settings, "60", starter)).as("%s", err).isEqualTo(ExitCode.FAILED);
+            assertThat(err.toString()).contains(":" + tunnel.port() + " refuses this command's read");
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void anIntendedRefusalFinishesWithoutAnAdminPort() throws Exception {
+        AtomicReference<ServerOptions> options = new AtomicReference<>(ServerOptions.DEFAULT);
+        IntConsumer starter = startThree(reservePort(), "127.0.0.1", "127.0.0.1", options::get);
+        options.set(REQUIRING_DIGEST);
+
+        int exit =
+                restartOnRequest(settings(running.get(1).connectString(), 1), "20", starter, "--allow-refused-reads");
+
+        assertThat(exit).as("%s", err).isEqualTo(ExitCode.OK);
+    }
+
     /** The members listen at one address only, as with {@code clientPortAddress}. */
     @Test
     @Tag("extended")
     void anAddressThatHasNeverAnsweredIsNotAwaited() throws Exception {
         int adminPort = reservePort();
-        IntConsumer starter = startThree(adminPort, "127.0.0.2", () -> ServerOptions.DEFAULT);
+        IntConsumer starter = startThree(adminPort, "127.0.0.2", "127.0.0.2", () -> ServerOptions.DEFAULT);
         String silent = "localhost:" + running.get(1).clientPort();
 
         assertThat(restartOnRequest(settings(silent, adminPort), "20", starter))
