@@ -22,7 +22,7 @@ const encoded = (value, original) =>
   new TextEncoder().encode(original.includes('\r\n') ? value.replaceAll('\n', '\r\n') : value);
 const lines = (value) => value.replace(/\r\n?/g, '\n');
 const textOf = (znode) => text(decoded(znode.data) ?? new Uint8Array());
-const deleteCommand = ({ path, version }) => `baton delete -v ${version} ${word(path)}`;
+const deleteCommand = ({ path, version }) => `baton delete -v ${word(version)} ${word(path)}`;
 const isJson = (data) => 'JSON' in formsOf(data);
 
 /** Returns whether saving a znode's text would keep each of its bytes. */
@@ -71,7 +71,7 @@ function obstaclesOf(znode) {
 export const ChangeCommands = ({ znode }) => html`
   <details>
     <summary>Change this znode</summary>
-    <${Command} text="baton set -v ${znode.version} ${word(znode.path)} DATA" />
+    <${Command} text="baton set -v ${word(znode.version)} ${word(znode.path)} DATA" />
     ${!znode.session_id && html`<${Command} text="baton create ${word(childPath(znode.path, 'NAME'))} DATA" />`}
     ${znode.child_count === 0 && html`<${Command} text=${deleteCommand(znode)} />`}
   </details>`;
@@ -144,7 +144,7 @@ function writing({ parent, base, value }, path, data) {
     shell:
       !isNew &&
       value.length < SHELL_CHARS_MAX &&
-      `baton set -v ${base.version} -- ${word(path)} ${word(text(data) ?? value)}`,
+      `baton set -v ${word(base.version)} -- ${word(path)} ${word(text(data) ?? value)}`,
     command: { name: 'write_znode', parameters: { path, modified_zxid: base.modified_zxid }, body: data },
   };
 }

@@ -76,7 +76,7 @@ export function bytes(value) {
  * quote is escaped outside the quotes, and so is each backslash that fish would interpret inside them.
  */
 export const word = (value) =>
-  /^[\w%+,./:=@-]+$/.test(value) ? value : `'${value.replace(/'|\\(?=['\\]|$)/g, "'\\$&'")}'`;
+  /^[\w%+,./:=@-]+$/.test(value) ? value : `'${String(value).replace(/'|\\(?=['\\]|$)/g, "'\\$&'")}'`;
 
 /** Decodes a Base64 string into bytes, or returns null. */
 export function decoded(base64) {

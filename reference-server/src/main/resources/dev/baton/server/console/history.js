@@ -112,7 +112,7 @@ const Restore = ({ version, path, history }) => html`
   <details>
     <summary>Restore this version</summary>
     <p class="quiet">Run this on a member's machine. It restores the data and the ACL.</p>
-    <${Command} text="baton undo ${word(path)} --at ${version.at} --no-children ${from(history)}" />
+    <${Command} text="baton undo ${word(path)} --at ${word(version.at)} --no-children ${from(history)}" />
   </details>`;
 
 /** Returns the options that point to this member's files. */

@@ -2,7 +2,7 @@
 
 import { Command, Table, html } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
-import { counted } from '../format.js';
+import { counted, word } from '../format.js';
 
 const COLUMNS = [
   { title: 'Member', cell: (member) => member.id, sort: (member) => member.id },
@@ -51,6 +51,6 @@ const LeadButton = ({ member }) => html`
 const transfer = (member) => ({
   title: `Make member ${member.id} the leader?`,
   consequences: 'Writes pause briefly. Clients keep their sessions, and no acknowledged write is lost.',
-  shell: `baton leader move ${member.id}`,
+  shell: `baton leader move ${word(member.id)}`,
   command: { name: 'move_leader', parameters: { to: member.id } },
 });

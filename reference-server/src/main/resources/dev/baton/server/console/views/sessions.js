@@ -2,7 +2,7 @@
 
 import { Filter, Table, html } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
-import { ago, counted, millis, number } from '../format.js';
+import { ago, counted, millis, number, word } from '../format.js';
 import { usePage } from '../pages.js';
 
 const ROWS_MAX = 500;
@@ -113,7 +113,7 @@ function expiry(session) {
     consequences:
       `This deletes its ${znodes}, which releases its locks and removes its registrations.` +
       ' The client must open a new session.',
-    shell: `baton kick ${session.session_id}`,
+    shell: `baton kick ${word(session.session_id)}`,
     command: {
       name: 'expire_session',
       parameters: { id: session.session_id },

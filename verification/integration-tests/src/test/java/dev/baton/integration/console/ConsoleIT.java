@@ -729,6 +729,23 @@ class ConsoleIT {
         assertThat(browser.errors()).isEmpty();
     }
 
+    /** With {@code baton console}, the answers come from whatever listens on the admin port. */
+    @Test
+    @Order(2)
+    void aForgedAnswerIsOneWordOfTheCommandsToCopy() throws InterruptedException {
+        client.create("/forged", text("1"));
+        browser.open("tree?path=/forged&history", "Created");
+        browser.run("""
+                const original = fetch;
+                window.fetch = async (url, options) => url.includes('/history')
+                    ? new Response((await (await original(url, options)).text()).replace(/("at": ?")/g, '$1$$(reboot)'))
+                    : original(url, options)""");
+
+        client.setData("/forged", text("2"));
+
+        browser.awaitText("baton undo /forged --at '$(reboot)");
+    }
+
     private static byte[] text(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
