@@ -12,18 +12,21 @@ import org.slf4j.LoggerFactory;
  * could not open its next log file and would stop. Not thread-safe.
  *
  * <p>Counting descriptors requires listing all of them, so this class recounts only after it has handed out half of the
- * free ones. While none is free, it counts at most ten times per second. All ports must therefore share one
- * budget, or each would hand out the same descriptors.
+ * free ones. While none is free, it counts at most ten times per second. The ports for clients and members
+ * must therefore share one budget, or each would hand out the same descriptors.
  */
 public final class DescriptorBudget {
-    /**
-     * The number of descriptors that client connections must leave free for the storage, other members and a burst of
-     * accepted connections.
-     */
-    public static final int RESERVED_FROM_CLIENTS = 24;
+    /** The connection limit of the admin server. It has another thread, so it does not ask this budget. */
+    public static final int ADMIN_CONNECTIONS_MAX = 32;
 
-    /** The number of descriptors that connections from other members must leave free for the storage. */
-    public static final int RESERVED_FROM_MEMBERS = 12;
+    /** The number of descriptors that connections from members must leave free: 12 for the storage, and the admin server's. */
+    public static final int RESERVED_FROM_MEMBERS = 12 + ADMIN_CONNECTIONS_MAX;
+
+    /**
+     * The number of descriptors that client connections must leave free. It lets members open 12 connections even after
+     * the admin server has used up its own.
+     */
+    public static final int RESERVED_FROM_CLIENTS = RESERVED_FROM_MEMBERS + 12 + ADMIN_CONNECTIONS_MAX;
 
     private static final Logger LOG = LoggerFactory.getLogger(DescriptorBudget.class);
     private static final long RECOUNT_NANOS = 100_000_000L;

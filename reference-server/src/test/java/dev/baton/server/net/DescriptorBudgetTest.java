@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
  * descriptor of the next log file.
  */
 class DescriptorBudgetTest {
-    private static final int RESERVED = 24;
+    private static final int RESERVED = DescriptorBudget.RESERVED_FROM_CLIENTS;
 
     private long free = 1_000;
     private long nanos;
@@ -42,7 +42,7 @@ class DescriptorBudgetTest {
     }
 
     @Test
-    void membersMayUseHalfOfWhatClientsLeave() {
+    void membersMayUsePartOfWhatClientsLeave() {
         assertThat(accept(DescriptorBudget.RESERVED_FROM_MEMBERS)).isTrue();
         while (accept()) {
             nanos += 1_000;

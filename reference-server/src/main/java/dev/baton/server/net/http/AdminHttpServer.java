@@ -1,7 +1,9 @@
 package dev.baton.server.net.http;
 
 import dev.baton.server.driver.LogRateLimiter;
+import dev.baton.server.net.DescriptorBudget;
 import dev.baton.server.net.Endpoint;
+import dev.baton.server.net.HandshakeProgress;
 import dev.baton.server.net.ListeningSocket;
 import dev.baton.server.net.LocalConnections;
 import dev.baton.server.net.ServerEventLoop;
@@ -19,13 +21,18 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.net.InetSocketAddress;
+import java.util.Collections;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,12 +42,13 @@ import org.slf4j.LoggerFactory;
  * startup. If a port is in use, the server runs without it.
  *
  * <p>Each connection serves one request. The number of connections, the request size and the request duration are
- * limited. At the limit, a new connection evicts an old one that has not been authorized. Idle or slow connections
- * therefore cannot block a health check, which would make an orchestrator restart a healthy member.
+ * limited. At the limit, a new connection evicts one that has not been authorized, from the host that has the most. A
+ * host's idle connections therefore cannot block a health check, which would make an orchestrator restart a healthy
+ * member.
  */
 public final class AdminHttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminHttpServer.class);
-    private static final int CONNECTIONS_MAX = 32;
+    private static final int CONNECTIONS_MAX = DescriptorBudget.ADMIN_CONNECTIONS_MAX;
 
     /** The maximum number of authorized connections, which leaves room for unauthorized ones such as health checks. */
     private static final int PRIVILEGED_MAX = 8;
@@ -179,10 +187,7 @@ public final class AdminHttpServer implements AutoCloseable {
     private void accept(Channel channel, boolean metricsOnly) {
         if (replaceable.size() + probes.size() + privilegedCount == CONNECTIONS_MAX) {
             // Evict from the larger group, so that a flood of probes cannot lock out commands, or vice versa.
-            Set<Channel> larger = probes.size() > replaceable.size() ? probes : replaceable;
-            Channel oldest = larger.iterator().next();
-            larger.remove(oldest);
-            oldest.close();
+            evictOneOf(probes.size() > replaceable.size() ? probes : replaceable);
         }
         Set<Channel> group = metricsOnly || acceptsOnlyProbes(channel) ? probes : replaceable;
         group.add(channel);
@@ -200,6 +205,26 @@ public final class AdminHttpServer implements AutoCloseable {
             AdminTlsPort port = new AdminTlsPort(channel, tls, refusalLines);
             channel.pipeline().addFirst(new TlsDetector(handshakes, port));
         }
+    }
+
+    private void evictOneOf(Set<Channel> group) {
+        Map<String, Long> counts =
+                group.stream().collect(Collectors.groupingBy(AdminHttpServer::hostOf, Collectors.counting()));
+        Long most = Collections.max(counts.values());
+        List<Channel> ofBusiest = group.stream()
+                .filter(channel -> most.equals(counts.get(hostOf(channel))))
+                .toList();
+        Channel evicted = Objects.requireNonNullElse(
+                HandshakeProgress.leastAdvanced(ofBusiest, TlsDetector::progressOf), ofBusiest.get(0));
+        if (refusalLines.tryPass()) {
+            LOG.warn("too many HTTP connections, so the busiest host makes room client={}", evicted.remoteAddress());
+        }
+        group.remove(evicted);
+        evicted.close();
+    }
+
+    private static String hostOf(Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : "";
     }
 
     /**

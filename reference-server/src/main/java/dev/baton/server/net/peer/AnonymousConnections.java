@@ -33,17 +33,19 @@ final class AnonymousConnections {
     /** The connections and their hosts, oldest first. */
     private final Map<PeerConnection, InetAddress> connections = new LinkedHashMap<>();
 
-    /** The address at which each listed member was last dialed, or from which it last connected. */
-    private final Map<Long, InetAddress> memberHosts = new HashMap<>();
+    /** The addresses at which each listed member was last dialed and from which it last connected. NAT makes them differ. */
+    private final Map<Sighting, InetAddress> memberHosts = new HashMap<>();
+
+    private record Sighting(long member, boolean dialed) {}
 
     AnonymousConnections(PeerNetwork network) {
         this.network = network;
     }
 
-    /** Records the address from which a member will probably connect, or null if that is unknown. */
-    void expect(long member, @Nullable InetAddress host) {
-        memberHosts.compute(member, (id, before) -> host);
-        memberHosts.keySet().removeIf(id -> !network.settings().isPeer(id));
+    /** Records an address from which a member may connect, or null if that is unknown. */
+    void expect(long member, boolean dialed, @Nullable InetAddress host) {
+        memberHosts.compute(new Sighting(member, dialed), (key, before) -> host);
+        memberHosts.keySet().removeIf(key -> !network.settings().isPeer(key.member()));
     }
 
     /** Returns whether the other end of a connection has the address of a member. */

@@ -162,7 +162,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             return false;
         }
         network.anonymous.remove(this);
-        network.anonymous.expect(serverId, peerAddress());
+        network.anonymous.expect(serverId, /* dialed= */ false, peerAddress());
         return true;
     }
 

@@ -342,7 +342,7 @@ abstract class PeerPort {
                     onFailure(this, "unknown host " + address.host());
                     return;
                 }
-                network.anonymous.expect(peer, found.getAddress());
+                network.anonymous.expect(peer, /* dialed= */ true, found.getAddress());
                 new Bootstrap()
                         .group(network.eventLoop.group())
                         .channelFactory(network.eventLoop.socketChannels())

@@ -33,6 +33,7 @@ public final class TlsRecords {
     private boolean inHandshakeRecord;
     private int helloBytes;
     private int helloLength;
+    private boolean hasClientHello;
 
     /** Inspects received bytes without consuming them. Returns false if they start another handshake. */
     public boolean accept(ByteBuf read) {
@@ -41,7 +42,7 @@ public final class TlsRecords {
         while (at < end) {
             if (headerBytes == HEADER_BYTES && bodyBytes > 0) {
                 int skipped = Math.min(bodyBytes, end - at);
-                if (inHandshakeRecord && !hasClientHello()) {
+                if (inHandshakeRecord && !hasClientHello) {
                     hello(read, at, skipped);
                 }
                 bodyBytes -= skipped;
@@ -55,7 +56,7 @@ public final class TlsRecords {
 
     /** Returns whether the first handshake message is complete. It can span several records. */
     boolean hasClientHello() {
-        return helloBytes >= HELLO_HEADER_BYTES + helloLength;
+        return hasClientHello;
     }
 
     private void hello(ByteBuf read, int at, int length) {
@@ -65,6 +66,8 @@ public final class TlsRecords {
             }
         }
         helloBytes += length;
+        // The engine looks only at whole records, so it would neither answer nor reject a hello in an unfinished one.
+        hasClientHello = helloBytes >= HELLO_HEADER_BYTES + helloLength && length == bodyBytes;
     }
 
     private boolean header(int value) {

@@ -10,6 +10,7 @@ import dev.baton.server.BatonServer;
 import dev.baton.server.CapturedLog;
 import dev.baton.server.RawClient;
 import dev.baton.server.TestServers;
+import dev.baton.server.net.Strangers;
 import dev.baton.server.options.AdminOptions;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
@@ -338,6 +339,29 @@ class AdminHttpServerTest {
             assertThat(idle.get(0).getInputStream().read())
                     .as("the server closes the oldest one")
                     .isEqualTo(-1);
+        } finally {
+            for (Socket socket : idle) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
+    void aSlowHealthCheckOutlastsTheConnectionsOfAnotherHost() throws IOException {
+        List<Socket> idle = new ArrayList<>();
+        try (Socket check = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            do {
+                idle.add(Strangers.connect("127.0.0.9", port));
+            } while (idle.size() < 64);
+            idle.get(0).setSoTimeout(30_000);
+            assertThat(idle.get(0).getInputStream().read()).isEqualTo(-1);
+
+            check.setSoTimeout(30_000);
+            check.getOutputStream()
+                    .write("GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+
+            assertThat(new String(check.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
+                    .startsWith("HTTP/1.1 200");
         } finally {
             for (Socket socket : idle) {
                 socket.close();

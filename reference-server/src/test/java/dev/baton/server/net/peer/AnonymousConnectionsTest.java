@@ -3,19 +3,17 @@ package dev.baton.server.net.peer;
 import static dev.baton.server.net.peer.PeerEvent.event;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.baton.server.CapturedLog;
 import dev.baton.server.PortReservation;
 import dev.baton.server.net.Endpoint;
+import dev.baton.server.net.Strangers;
 import dev.baton.server.net.tls.ClientHellos;
 import dev.baton.server.net.tls.TlsRecords;
 import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
@@ -42,12 +40,7 @@ class AnonymousConnectionsTest extends PeerSuite {
     /** Opens connections that send some bytes and then nothing, and waits until the member has accepted all of them. */
     private void flood(TestPeer member, int port, IntFunction<String> hosts, byte[] bytes) throws IOException {
         for (int i = 0; i < FLOOD; i++) {
-            try {
-                Socket socket = kept(new Socket(HOST, port, InetAddress.getByName(hosts.apply(i)), 0));
-                socket.getOutputStream().write(bytes);
-            } catch (BindException e) {
-                abort("this machine has only one loopback address");
-            }
+            kept(Strangers.connect(hosts.apply(i), port)).getOutputStream().write(bytes);
         }
         await().atMost(LIMIT)
                 .pollInterval(Duration.ofMillis(5))
@@ -137,6 +130,23 @@ class AnonymousConnectionsTest extends PeerSuite {
         flood(three, quorumPort(3), manyHosts ? MANY_HOSTS : ONE_HOST, NOTHING);
 
         assertJoins(one, three);
+    }
+
+    @Test
+    void aMemberBehindNatIsKnownByItsSourceAddress() throws IOException {
+        String gateway = "127.0.0.8";
+        TestPeer three = member(3);
+        kept(Strangers.connect(gateway, quorumPort(3))).getOutputStream().write(packet(learner(1)));
+        three.awaitTold(up(1, PeerConnectionType.QUORUM));
+        // This dials the member's listed address.
+        played(members.get(1L).electionPort());
+        three.started().awaitTold(up(1, PeerConnectionType.ELECTION));
+        Socket slow = kept(Strangers.connect(gateway, quorumPort(3)));
+
+        flood(three, quorumPort(3), MANY_HOSTS, NOTHING);
+
+        slow.getOutputStream().write(packet(learner(2)));
+        three.awaitTold(up(2, PeerConnectionType.QUORUM));
     }
 
     /** Behind NAT or a proxy, a stranger has the same address as the members. */

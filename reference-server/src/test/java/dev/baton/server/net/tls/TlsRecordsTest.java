@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -42,6 +43,15 @@ class TlsRecordsTest {
             }
             assertThat(accepted).as(what + ", cut every " + step).isEqualTo(good);
         }
+    }
+
+    @Test
+    void aClientHelloInAnUnfinishedRecordIsNotComplete() {
+        TlsRecords records = new TlsRecords();
+
+        records.accept(Unpooled.wrappedBuffer(new byte[] {22, 3, 1, 64, 0, 1, 0, 0, 0}));
+
+        assertThat(records.hasClientHello()).isFalse();
     }
 
     @ParameterizedTest

@@ -30,9 +30,9 @@ class IdleConnectionsIT {
      * The file descriptor limit for the server. It leaves room for the more than a hundred jars that the server may
      * open from its class path.
      */
-    private static final int DESCRIPTORS = 200;
+    private static final int DESCRIPTORS = 300;
 
-    private static final int CONNECTIONS = 300;
+    private static final int CONNECTIONS = 400;
 
     /** The server rolls its log after at most this many writes. */
     private static final int SNAP_COUNT = 50;
@@ -94,9 +94,12 @@ class IdleConnectionsIT {
     @Test
     void silentConnectionsOnAllPortsLeaveDescriptorsForTheLog() throws IOException {
         try (PortReservation quorum = PortReservation.open();
-                PortReservation election = PortReservation.open()) {
+                PortReservation election = PortReservation.open();
+                PortReservation admin = PortReservation.open()) {
             ServerSettings member = settings()
                     .withConfig("standaloneEnabled", "false")
+                    .withConfig("admin.enableServer", "true")
+                    .withConfig("admin.serverPort", String.valueOf(admin.port()))
                     .withConfig("server.1", "127.0.0.1:" + quorum.port() + ":" + election.port());
             Files.writeString(Files.createDirectories(member.dataDir()).resolve("myid"), "1");
             try (ServerUnderTest server = ServerProduct.BATON.server(member).startWithDescriptors(DESCRIPTORS);
@@ -108,6 +111,7 @@ class IdleConnectionsIT {
                 await().atMost(Duration.ofSeconds(60)).until(() -> server.log().contains("out of file descriptors"));
                 flood(quorum.port());
                 flood(election.port());
+                flood(admin.port());
                 // The server closes this one when it has accepted all the others.
                 try (RawConnection last = RawConnection.open(election.port())) {
                     last.connect(RawConnection.newSession(30_000));
