@@ -116,8 +116,10 @@ class IdleConnectionsIT {
                 try (RawConnection last = RawConnection.open(election.port())) {
                     last.connect(RawConnection.newSession(30_000));
                 }
+                await().atMost(Duration.ofSeconds(60)).until(() -> server.log().contains("too many HTTP connections"));
 
                 assertRollsItsLog(server, writer);
+                assertThat(server.log()).doesNotContain("cannot accept connections");
             }
         }
     }

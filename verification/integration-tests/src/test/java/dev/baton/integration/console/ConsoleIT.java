@@ -738,12 +738,14 @@ class ConsoleIT {
         browser.run("""
                 const original = fetch;
                 window.fetch = async (url, options) => url.includes('/history')
-                    ? new Response((await (await original(url, options)).text()).replace(/("at": ?")/g, '$1$$(reboot)'))
+                    ? new Response((await (await original(url, options)).text()).replace(/("zxid" *: *")/g, '$1$$(reboot)'))
                     : original(url, options)""");
 
         client.setData("/forged", text("2"));
 
-        browser.awaitText("baton undo /forged --at '$(reboot)");
+        browser.awaitText("Restore this version");
+        assertThat(String.valueOf(browser.run("return document.body.textContent")))
+                .contains("baton undo /forged --at '$(reboot)");
     }
 
     private static byte[] text(String text) {
