@@ -1041,6 +1041,7 @@
                     <exclude>**/internal/**</exclude>
                     <exclude>dev/baton/spring/intercept/**</exclude>
                     <exclude>dev/baton/spring/jdbc/**</exclude>
+                    <exclude>dev/baton/spring/transaction/**</exclude>
                   </sourceFileExcludes>
                   <!-- Javadoc finds the other classes of the module in its jar. -->
                   <additionalDependencies>

@@ -47,13 +47,13 @@ class StarterArchitectureTest {
             Map.entry("org.springframework.integration..", List.of("lock", "leader")),
             Map.entry(
                     "org.springframework.transaction..",
-                    List.of("intercept", "lock", "fence", "queue", "jdbc", "shedlock")),
+                    List.of("intercept", "transaction", "lock", "fence", "queue", "jdbc", "shedlock")),
             Map.entry("org.springframework.jdbc..", List.of("fence", "queue", "jdbc")),
-            Map.entry("org.springframework.orm..", List.of("fence", "intercept")),
-            Map.entry("jakarta.persistence..", List.of("fence", "intercept")),
+            Map.entry("org.springframework.orm..", List.of("fence", "transaction")),
+            Map.entry("jakarta.persistence..", List.of("fence", "transaction")),
             Map.entry("org.springframework.boot.actuate..", List.of("actuator")),
             Map.entry("net.javacrumbs.shedlock..", List.of("shedlock")),
-            Map.entry("org.springframework.test..", List.of("intercept", "test")),
+            Map.entry("org.springframework.test..", List.of("transaction", "test")),
             Map.entry("dev.baton.testing..", List.of("testcontainers", "test")),
             Map.entry("org.testcontainers..", List.of("testcontainers")),
             Map.entry("org.springframework.boot.testcontainers..", List.of("testcontainers")),
@@ -109,7 +109,8 @@ class StarterArchitectureTest {
     void onlyInternalMembersExposeInternalTypes() {
         assertThat(STARTER.stream()
                         .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC) && !isInternal(type))
-                        .filter(type -> !type.getPackageName().matches(".*\\.(actuator|config|intercept|jdbc|test)"))
+                        .filter(type -> !type.getPackageName()
+                                .matches(".*\\.(actuator|config|intercept|jdbc|test|transaction)"))
                         .flatMap(type -> type.getMembers().stream()))
                 .filteredOn(member -> member.getModifiers().contains(JavaModifier.PUBLIC))
                 .filteredOn(member -> member.getAllInvolvedRawTypes().stream().anyMatch(type -> isInternal(type)))

@@ -32,6 +32,8 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.DecoratingProxy;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
 
 /**
@@ -41,6 +43,9 @@ import org.springframework.util.ObjectUtils;
 public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
         implements SmartInitializingSingleton, ApplicationListener<ContextRefreshedEvent> {
     private static final Logger LOG = LoggerFactory.getLogger(AnnotationPostProcessor.class);
+    private static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
+            "org.springframework.transaction.support.TransactionSynchronizationManager",
+            AnnotationPostProcessor.class.getClassLoader());
 
     private final ConfigurableListableBeanFactory beans;
     private final Class<? extends Annotation> annotation;
@@ -160,7 +165,7 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
         boolean inTransaction = false;
         for (int i = 1; i < chain.size(); i++) {
             Advisor other = chain.get(i);
-            inTransaction |= Transactions.isInterceptor(other.getAdvice());
+            inTransaction |= HAS_TRANSACTIONS && other.getAdvice() instanceof TransactionInterceptor;
             // The interceptor must run on the method's thread, so it follows @Async. That advice is normally added
             // later, but @EnableAsync(order = ...) can change the order. It follows security, so that a caller without
             // permission neither waits for a lock nor learns who holds it, unless that would put it in the transaction.

@@ -6,7 +6,7 @@ import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
-import dev.baton.spring.intercept.OpenInView;
+import dev.baton.spring.transaction.OpenInView;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;

@@ -7,7 +7,7 @@ import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.annotation.LockNotAcquiredException;
 import dev.baton.spring.intercept.GuardedCall;
-import dev.baton.spring.intercept.TransactionState;
+import dev.baton.spring.transaction.TransactionState;
 import java.time.Duration;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package dev.baton.spring.lock;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.internal.recipe.RecipeContext;
-import dev.baton.spring.intercept.TransactionState;
+import dev.baton.spring.transaction.TransactionState;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
 

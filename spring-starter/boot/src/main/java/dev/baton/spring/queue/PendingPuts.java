@@ -1,6 +1,6 @@
 package dev.baton.spring.queue;
 
-import dev.baton.spring.intercept.TransactionState;
+import dev.baton.spring.transaction.TransactionState;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;

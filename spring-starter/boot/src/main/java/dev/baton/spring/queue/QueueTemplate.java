@@ -1,7 +1,7 @@
 package dev.baton.spring.queue;
 
 import dev.baton.recipes.queue.WorkQueue;
-import dev.baton.spring.intercept.Transactions;
+import dev.baton.spring.transaction.Transactions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,6 @@
-package dev.baton.spring.intercept;
+package dev.baton.spring.transaction;
 
 import org.springframework.test.context.transaction.TestTransaction;
-import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.util.ClassUtils;
 
 /** Tells which of Spring's optional transaction libraries are present. */
@@ -26,11 +25,6 @@ public final class Transactions {
     /** Returns whether JPA and spring-orm are on the class path. */
     public static boolean hasJpa() {
         return HAS_JPA;
-    }
-
-    /** Returns whether an advice is the one that begins the transactions of {@code @Transactional}. */
-    static boolean isInterceptor(Object advice) {
-        return HAS_TRANSACTIONS && advice instanceof TransactionInterceptor;
     }
 
     /** Returns whether this thread runs a test method for which Spring has begun a transaction. */

@@ -1,6 +1,7 @@
-package dev.baton.spring.intercept;
+package dev.baton.spring.transaction;
 
 import dev.baton.recipes.queue.WorkItem;
+import dev.baton.spring.intercept.LeaseScope;
 import jakarta.persistence.CacheRetrieveMode;
 import jakarta.persistence.EntityManager;
 import org.springframework.orm.jpa.EntityManagerHolder;

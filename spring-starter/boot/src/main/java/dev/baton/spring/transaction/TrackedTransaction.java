@@ -1,6 +1,7 @@
-package dev.baton.spring.intercept;
+package dev.baton.spring.transaction;
 
 import dev.baton.recipes.FencedLease;
+import dev.baton.spring.intercept.LeaseScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;

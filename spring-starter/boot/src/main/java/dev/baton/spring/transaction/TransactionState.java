@@ -1,5 +1,6 @@
-package dev.baton.spring.intercept;
+package dev.baton.spring.transaction;
 
+import dev.baton.spring.intercept.GuardedCall;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;

@@ -1,4 +1,4 @@
-package dev.baton.spring.intercept;
+package dev.baton.spring.transaction;
 
 import dev.baton.recipes.FencedLease;
 

@@ -1,10 +1,11 @@
-package dev.baton.spring.intercept;
+package dev.baton.spring.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.lock.BatonLockRegistry;
 import dev.baton.spring.queue.QueueTemplate;
 import dev.baton.testing.EmbeddedBaton;

@@ -1,4 +1,4 @@
-package dev.baton.spring.intercept;
+package dev.baton.spring.transaction;
 
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 

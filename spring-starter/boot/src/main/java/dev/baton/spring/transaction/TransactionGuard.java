@@ -1,5 +1,6 @@
-package dev.baton.spring.intercept;
+package dev.baton.spring.transaction;
 
+import dev.baton.spring.intercept.LeaseScope;
 import jakarta.persistence.FlushModeType;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.baton.spring.intercept;
+package dev.baton.spring.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
