@@ -14,7 +14,7 @@
   <artifactId>baton-spring-interop</artifactId>
 
   <name>Baton Spring Interoperability</name>
-  <description>Tests with Spring Cloud Zookeeper, Eureka and ShedLock, and the examples for the library comparison; not
+  <description>Tests with Spring Cloud Zookeeper, Eureka, ShedLock, Quartz and Modulith, and the examples for the library comparison; not
     published</description>
 
   <properties>
@@ -141,6 +141,23 @@
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-zookeeper</artifactId>
       <version>7.0.5</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- For QuartzTest and ModulithTest. AddOns hides Modulith's auto-configuration. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.quartz-scheduler</groupId>
+      <artifactId>quartz</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.modulith</groupId>
+      <artifactId>spring-modulith-events-core</artifactId>
+      <version>2.1.0</version>
       <scope>test</scope>
     </dependency>
     <!-- For StarterComparisonTest. AddOns hides Gateway and Jasypt from the other tests. -->

@@ -139,6 +139,7 @@ class ExistingApplicationTest {
                             // shared by the annotations
                             "batonKeepAlive",
                             "batonRecipeBeans",
+                            "batonShutdownOrder",
                             "batonTransactionGuard",
                             // meters
                             "batonClientMetrics",

@@ -4,13 +4,14 @@ import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 
 /**
  * Starts each {@code LeaderLatch} bean when the application is ready. Closes latch, job, queue consumer, registration
- * and group member beans before the application's thread pools shut down. Keeps the JVM alive while
+ * and group member beans before the application's thread pools shut down, and the client after them. Keeps the JVM alive while
  * the application has jobs or queue consumers.
  */
 @AutoConfiguration(after = BatonAutoConfiguration.class)
@@ -27,6 +28,11 @@ public final class BatonRecipesAutoConfiguration {
         AtomicBoolean started = new AtomicBoolean();
         return RecipeLifecycle.graceful(
                 () -> RecipeBeans.start(beans, started.getAndSet(true)), RecipeBeans::closeAsync, false);
+    }
+
+    @Bean
+    ShutdownOrder batonShutdownOrder(ConfigurableListableBeanFactory beans) {
+        return new ShutdownOrder(beans);
     }
 
     @Bean
