@@ -233,6 +233,8 @@
                     <include>**/RefusedVersionTest.java</include>
                     <include>**/SslBundleTest.java</include>
                     <include>**/ExistingApplicationTest.java</include>
+                    <include>**/BeanOrderTest.java</include>
+                    <include>**/ShutdownOrderTest.java</include>
                     <include>**/TwoRegistriesTest.java</include>
                     <include>**/DockerComposeTest.java</include>
                     <include>**/ServiceConnection*Test.java</include>

@@ -119,7 +119,6 @@ class ExistingApplicationTest {
                             "batonCallLocks",
                             "batonClusterLockInterceptor",
                             "batonClusterLocks",
-                            "batonTransactionCheck",
                             // @LeaderOnly
                             "batonLeaderEvents",
                             "batonLeaderGates",

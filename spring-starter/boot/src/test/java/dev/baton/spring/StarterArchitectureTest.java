@@ -47,7 +47,7 @@ class StarterArchitectureTest {
             Map.entry("org.springframework.integration..", List.of("lock", "leader")),
             Map.entry(
                     "org.springframework.transaction..",
-                    List.of("intercept", "transaction", "lock", "fence", "queue", "jdbc", "shedlock")),
+                    List.of("intercept", "transaction", "lock", "fence", "queue", "jdbc")),
             Map.entry("org.springframework.jdbc..", List.of("fence", "queue", "jdbc")),
             Map.entry("org.springframework.orm..", List.of("fence", "transaction")),
             Map.entry("jakarta.persistence..", List.of("fence", "transaction")),

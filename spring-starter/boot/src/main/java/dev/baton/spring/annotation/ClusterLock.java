@@ -22,8 +22,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       or rollback, so the next holder sees all changes. A call from within a read-write transaction fails with an
  *       {@link IllegalStateException}, unless it is not reactive and its caller holds the same lock. A transaction that
  *       needs several locks lists them in {@link #keys}. The call also fails in a {@code @TransactionalEventListener}
- *       without {@code @Async}, and if a read-write method would join a read-only transaction. A method with
- *       {@code Propagation.REQUIRES_NEW} or {@code NOT_SUPPORTED} is accepted, but commits independently of its caller.
+ *       without {@code @Async}, and if a read-write method would join a read-only transaction. Startup fails if the
+ *       method itself is such a listener. A method with {@code Propagation.REQUIRES_NEW} or {@code NOT_SUPPORTED} is
+ *       accepted, but commits independently of its caller. Use the latter if the lock does not guard the caller's data.
  *   <li><b>JPA:</b> the method's transactions bypass the second-level cache. In a web application with JPA, startup fails unless
  *       {@code spring.jpa.open-in-view} is set; set it to {@code false}.
  *   <li><b>Method security</b> runs before the lock is acquired, unless the application orders it after the bean's
@@ -92,7 +93,8 @@ public @interface ClusterLock {
     /**
      * The maximum time to wait for the lock, or for all {@link #keys} together, such as {@code 500ms}, {@code 10s} or a
      * placeholder. With {@code 0s}, the call fails instead of waiting for another holder, but still waits up to
-     * {@code baton.operation-timeout} for the server's reply.
+     * {@code baton.operation-timeout} for the server's reply. Give an {@code @Async} method a long timeout, such as
+     * {@code 5m}, because its caller cannot retry it.
      */
     String timeout() default "10s";
 }

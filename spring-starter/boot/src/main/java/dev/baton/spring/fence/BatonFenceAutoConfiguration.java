@@ -2,6 +2,8 @@ package dev.baton.spring.fence;
 
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.internal.PostProcessorConfiguration;
+import dev.baton.spring.transaction.Fence;
+import dev.baton.spring.transaction.TransactionGuardConfiguration;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -10,6 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 
@@ -18,7 +21,7 @@ import org.springframework.context.annotation.Role;
  * {@code @QueueListener} if {@code baton.fence.enabled=true}.
  */
 @AutoConfiguration
-@ConditionalOnProperty(name = TransactionFences.ENABLED, havingValue = "true")
+@ConditionalOnProperty(name = Fence.ENABLED, havingValue = "true")
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 public final class BatonFenceAutoConfiguration {
     private static final String SPRING_JDBC = "org.springframework.jdbc.datasource.DataSourceUtils";
@@ -27,12 +30,13 @@ public final class BatonFenceAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = SPRING_JDBC)
+    @Import(TransactionGuardConfiguration.class)
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static class JdbcConfiguration extends PostProcessorConfiguration {
-        @Bean
+        @Bean(Fence.FACTORY_BEAN_NAME)
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
         TransactionFences batonTransactionFences() {
-            // Post-processors are created before @ConfigurationProperties beans are available.
+            // The guard, a post-processor, needs this bean before @ConfigurationProperties beans are available.
             return new TransactionFences(
                     beans(), Binder.get(environment()).bindOrCreate("baton.fence", BatonFenceProperties.class));
         }
@@ -44,7 +48,7 @@ public final class BatonFenceAutoConfiguration {
     static class NoJdbcConfiguration {
         NoJdbcConfiguration() {
             throw new BatonConfigurationException(
-                    TransactionFences.ENABLED,
+                    Fence.ENABLED,
                     "true",
                     "the fence works with JDBC and JPA, but spring-jdbc is not on the class path",
                     "Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa, or remove the property.");

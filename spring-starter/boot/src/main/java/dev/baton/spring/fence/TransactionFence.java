@@ -3,25 +3,23 @@ package dev.baton.spring.fence;
 import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.recipes.FencedLease;
 import dev.baton.spring.intercept.LeaseScope;
+import dev.baton.spring.transaction.Fence;
 import dev.baton.spring.transaction.TrackedTransaction;
 import dev.baton.spring.transaction.Transactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.util.List;
-import java.util.Optional;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionExecution;
-import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Fences each new transaction with all leases that the current thread holds. */
-final class TransactionFence implements TransactionExecutionListener {
+final class TransactionFence implements Fence {
     private final AbstractPlatformTransactionManager manager;
     private final FenceTable table;
 
@@ -35,10 +33,9 @@ final class TransactionFence implements TransactionExecutionListener {
      * method may read in one transaction and write in the next, as calls to a Spring Data repository do.
      */
     @Override
-    public void beforeBegin(TransactionExecution transaction) {
+    public void takeOver(TransactionExecution transaction) {
         List<FencedLease> leases = leases();
-        // A savepoint is not a new transaction, and is covered by the enclosing one.
-        if (leases.isEmpty() || !transaction.isNewTransaction()) {
+        if (leases.isEmpty()) {
             return;
         }
         OpenEntityManager open = Transactions.hasJpa() ? OpenEntityManager.find(manager) : null;
@@ -46,7 +43,7 @@ final class TransactionFence implements TransactionExecutionListener {
             forEachLease(leases, lease -> {
                 DataSource connections = open == null ? table.source : open.connectionOr(table.source);
                 table.takeOver(lease, connections);
-                int nesting = nesting(transaction, lease);
+                int nesting = nesting(lease);
                 if (nesting > 0 && !transaction.isReadOnly()) {
                     table.fence.prepareNested(connections, lease, nesting);
                 }
@@ -60,15 +57,11 @@ final class TransactionFence implements TransactionExecutionListener {
     }
 
     @Override
-    public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
-        if (beginFailure != null || !transaction.isNewTransaction() || transaction.isReadOnly()) {
-            return;
-        }
-        List<FencedLease> leases = leases();
+    public void raise(DefaultTransactionStatus transaction) {
         try {
-            forEachLease(leases, lease -> table.fence.raise(connection(), lease, nesting(transaction, lease)));
+            forEachLease(leases(), lease -> table.fence.raise(connection(), lease, nesting(lease)));
         } catch (RuntimeException | Error e) {
-            abort((DefaultTransactionStatus) transaction, e);
+            abort(transaction, e);
             throw e;
         }
     }
@@ -79,20 +72,12 @@ final class TransactionFence implements TransactionExecutionListener {
     }
 
     /** Returns how many other transactions of this thread have locked a row of the lease in the same table. */
-    private int nesting(TransactionExecution transaction, FencedLease lease) {
+    private int nesting(FencedLease lease) {
         return (int) TrackedTransaction.all().stream()
-                .filter(outer -> !outer.is(transaction) && outer.beganUnder(lease))
-                .flatMap(outer -> tableOf(outer).stream())
-                .filter(other -> other.sharesRowsWith(table, lease))
+                .filter(outer -> outer.beganUnder(lease)
+                        && outer.fence() instanceof TransactionFence other
+                        && other.table.sharesRowsWith(table, lease))
                 .count();
-    }
-
-    /** Returns the table in which a transaction is fenced, unless it is read-only or its manager has no fence. */
-    static Optional<FenceTable> tableOf(TrackedTransaction transaction) {
-        return transaction.manager().getTransactionExecutionListeners().stream()
-                .filter(listener -> listener instanceof TransactionFence && !transaction.isReadOnly())
-                .map(listener -> ((TransactionFence) listener).table)
-                .findFirst();
     }
 
     private Connection connection() {

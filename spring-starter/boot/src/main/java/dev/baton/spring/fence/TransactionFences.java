@@ -1,13 +1,10 @@
 package dev.baton.spring.fence;
 
 import dev.baton.bindings.jdbc.JdbcFence;
-import dev.baton.recipes.FencedLease;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.jdbc.ManagedDataSource;
 import dev.baton.spring.transaction.Fence;
 import dev.baton.spring.transaction.OpenInView;
-import dev.baton.spring.transaction.TrackedTransaction;
-import dev.baton.spring.transaction.TransactionGuard;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.AbstractDriverBasedDataSource;
@@ -33,9 +28,8 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionManager;
 
-/** Adds a {@link TransactionFence} to each transaction manager, and removes unused rows from the fence tables. */
-final class TransactionFences implements Fence, BeanPostProcessor, SmartInitializingSingleton, SmartLifecycle {
-    static final String ENABLED = "baton.fence.enabled";
+/** Creates a {@link TransactionFence} for each transaction manager, and removes unused rows from the fence tables. */
+final class TransactionFences implements Fence.Factory, SmartLifecycle {
     private static final String MANAGERS = "baton.fence.transaction-managers";
     private static final Logger LOG = LoggerFactory.getLogger(TransactionFences.class);
     private static final long SHUTDOWN_WAIT_SECONDS = 5;
@@ -69,31 +63,23 @@ final class TransactionFences implements Fence, BeanPostProcessor, SmartInitiali
         }
     }
 
-    @Override
-    public boolean isUnfenced(FencedLease lease) {
-        return TrackedTransaction.all().stream()
-                .filter(transaction -> TransactionFence.tableOf(transaction).isPresent())
-                .limit(1)
-                .anyMatch(innermost -> !innermost.beganUnder(lease));
-    }
-
     private boolean isSelected(String name) {
         List<String> selected = properties.transactionManagers();
         return selected.isEmpty() || selected.contains(name);
     }
 
     @Override
-    public Object postProcessAfterInitialization(Object bean, String name) {
-        ManagedDataSource managed = ManagedDataSource.of(bean);
-        if (managed != null && isSelected(name)) {
-            FenceTable table = tables.computeIfAbsent(
-                    managed.source(),
-                    key -> new FenceTable(
-                            key, fence, properties.initializeSchema(), tables.values(), () -> locationOf(key)));
-            TransactionGuard.addListenerOnce(managed.manager(), new TransactionFence(managed.manager(), table));
-            fenced.put(name, managed.source());
+    public @Nullable Fence fenceOf(TransactionManager manager, String name) {
+        ManagedDataSource managed = ManagedDataSource.of(manager);
+        if (managed == null || !isSelected(name)) {
+            return null;
         }
-        return bean;
+        FenceTable table = tables.computeIfAbsent(
+                managed.source(),
+                key -> new FenceTable(
+                        key, fence, properties.initializeSchema(), tables.values(), () -> locationOf(key)));
+        fenced.put(name, managed.source());
+        return new TransactionFence(managed.manager(), table);
     }
 
     /** Names a data source if there are several, and says how to leave it out. Often only one of them needs a fence. */
@@ -115,7 +101,7 @@ final class TransactionFences implements Fence, BeanPostProcessor, SmartInitiali
 
     /** Runs after Flyway, Liquibase and SQL scripts, which may create the table or expect an empty schema. */
     @Override
-    public void afterSingletonsInstantiated() {
+    public void initialize() {
         // This also creates the managers that are initialized lazily.
         Map<String, TransactionManager> managers = beans.getBeansOfType(TransactionManager.class);
         for (String name : properties.transactionManagers()) {
@@ -134,7 +120,7 @@ final class TransactionFences implements Fence, BeanPostProcessor, SmartInitiali
         });
         if (fenced.isEmpty()) {
             throw new BatonConfigurationException(
-                    ENABLED,
+                    Fence.ENABLED,
                     "true",
                     "there is no JDBC or JPA transaction manager to fence",
                     "Configure a DataSource, or remove the property.");
@@ -169,7 +155,7 @@ final class TransactionFences implements Fence, BeanPostProcessor, SmartInitiali
             return;
         }
         throw new BatonConfigurationException(
-                ENABLED,
+                Fence.ENABLED,
                 "true",
                 "the transactions of " + name + " (" + manager.getClass().getName()
                         + ") cannot be fenced, because it has no JDBC DataSource",

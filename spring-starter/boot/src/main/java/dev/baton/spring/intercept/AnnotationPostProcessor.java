@@ -38,11 +38,12 @@ import org.springframework.util.ObjectUtils;
 
 /**
  * Adds an interceptor ahead of a bean's other advice, and always ahead of the transaction interceptor. Only
- * {@code @Async}, method security and the advice that precedes them come earlier.
+ * {@code @Async}, method security, optionally Spring Modulith, and the advice that precedes them come earlier.
  */
 public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
         implements SmartInitializingSingleton, ApplicationListener<ContextRefreshedEvent> {
     private static final Logger LOG = LoggerFactory.getLogger(AnnotationPostProcessor.class);
+    private static final String SECURITY = "org.springframework.security.";
     private static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             AnnotationPostProcessor.class.getClassLoader());
@@ -57,6 +58,9 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
 
     /** Proxies that were handed out to resolve a circular reference, by bean name. */
     private final Map<String, Object> earlyProxies = new ConcurrentHashMap<>();
+
+    /** The packages whose advice runs before the interceptor, unless that would put it in the transaction. */
+    private List<String> outerPackages = List.of(SECURITY);
 
     /**
      * Creates the processor.
@@ -82,6 +86,15 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
         Environment environment =
                 beans.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class);
         setProxyTargetClass(environment.getProperty("spring.aop.proxy-target-class", Boolean.class, true));
+    }
+
+    /**
+     * Lets Spring Modulith's advice go first, so that a refused call marks its event publication as failed, and can be
+     * resubmitted. Not for an interceptor that skips calls, because Modulith would mark those as completed.
+     */
+    public AnnotationPostProcessor insideEventPublications() {
+        outerPackages = List.of(SECURITY, "org.springframework.modulith.events.");
+        return this;
     }
 
     private Pointcut pointcut() {
@@ -169,7 +182,7 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
             // The interceptor must run on the method's thread, so it follows @Async. That advice is normally added
             // later, but @EnableAsync(order = ...) can change the order. It follows security, so that a caller without
             // permission neither waits for a lock nor learns who holds it, unless that would put it in the transaction.
-            if (other instanceof AsyncAnnotationAdvisor || (isSecurity(other) && !inTransaction)) {
+            if (other instanceof AsyncAnnotationAdvisor || (isOuter(other) && !inTransaction)) {
                 place = i;
             }
         }
@@ -184,8 +197,8 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
         proxy.addAdvisor(place, chain.get(0));
     }
 
-    private static boolean isSecurity(Advisor advisor) {
-        return advisor.getAdvice().getClass().getName().startsWith("org.springframework.security.");
+    private boolean isOuter(Advisor other) {
+        return outerPackages.stream().anyMatch(other.getAdvice().getClass().getName()::startsWith);
     }
 
     /** Checks lazy and prototype beans, which would otherwise fail only when they are first used. */

@@ -40,6 +40,10 @@ public record GuardedCall(
 
     /** Returns whether the work starts only when the result is subscribed to. */
     public boolean isReactive() {
+        return isReactive(method);
+    }
+
+    public static boolean isReactive(Method method) {
         return KotlinDetector.isSuspendingFunction(method) || ResultCheck.adapterOf(method.getReturnType()) != null;
     }
 

@@ -51,7 +51,11 @@ public final class BatonJobAutoConfiguration extends PostProcessorConfiguration 
         // Runs before a @ClusterLock on the same method, so that direct calls and scheduled runs lock in the same
         // order.
         AnnotationPostProcessor processor = new AnnotationPostProcessor(
-                beans(), ClusterScheduled.class, new JobCallInterceptor(jobs, locks), JobCheck::check, 1);
+                beans(),
+                ClusterScheduled.class,
+                new JobCallInterceptor(jobs, locks),
+                (type, method) -> JobCheck.check(beans(), type, method),
+                1);
         // An interface-based proxy would hide a job method that no interface declares.
         processor.setProxyTargetClass(true);
         return processor;

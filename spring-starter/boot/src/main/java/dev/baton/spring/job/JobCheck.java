@@ -6,8 +6,10 @@ import dev.baton.spring.annotation.LeaderOnly;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Annotated;
 import dev.baton.spring.intercept.ResultCheck;
+import dev.baton.spring.transaction.ListenerCheck;
 import java.lang.reflect.Method;
 import java.util.Collection;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cache.annotation.AnnotationCacheOperationSource;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheableOperation;
@@ -21,7 +23,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 final class JobCheck {
     private JobCheck() {}
 
-    static void check(Class<?> type, Method method) {
+    static void check(BeanFactory beans, Class<?> type, Method method) {
         ResultCheck.checkCancellable(method, ClusterScheduled.class);
         // Leave out the continuation parameter that the Kotlin compiler adds to a suspend function.
         int parameters = method.getParameterCount() - (KotlinDetector.isSuspendingFunction(method) ? 1 : 0);
@@ -57,6 +59,7 @@ final class JobCheck {
                     "the method is cacheable, so a cache hit would skip the work and still count as a successful run",
                     "Remove @Cacheable, or move the job to a class without it. To refresh a cache, use @CachePut.");
         }
+        ListenerCheck.check(beans, ClusterScheduled.class, type, method);
     }
 
     /**

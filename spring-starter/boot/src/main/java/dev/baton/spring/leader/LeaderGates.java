@@ -14,7 +14,8 @@ import dev.baton.spring.intercept.Stages;
 import dev.baton.spring.internal.PathNames;
 import dev.baton.spring.internal.ScopedPath;
 import dev.baton.spring.recipes.RecipeSource;
-import dev.baton.spring.transaction.Fence;
+import dev.baton.spring.transaction.CallKind;
+import dev.baton.spring.transaction.TrackedTransaction;
 import dev.baton.spring.transaction.TransactionState;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -33,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -49,7 +49,6 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
     private static final Logger LOG = LoggerFactory.getLogger(LeaderGates.class);
 
     private final ConfigurableListableBeanFactory beans;
-    private final ObjectProvider<Fence> fence;
     private final Supplier<String> root;
     private final boolean encodesNames;
     private final LeaderOptions options;
@@ -67,7 +66,6 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
 
     LeaderGates(ConfigurableListableBeanFactory beans, Environment environment) {
         this.beans = beans;
-        this.fence = beans.getBeanProvider(Fence.class);
         BatonElectionProperties elections =
                 Binder.get(environment).bindOrCreate("baton.election", BatonElectionProperties.class);
         String sharedRoot = elections.root();
@@ -240,12 +238,10 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
     }
 
     /** Rejects a call that would join its caller's transaction, which began too early to be fenced. */
-    private void requireFenceable(Leadership leadership, GuardedCall call) {
-        if (TransactionState.checkedFor(call) == TransactionState.OPEN
-                && fence.stream().anyMatch(enabled -> enabled.isUnfenced(leadership))) {
-            throw new IllegalStateException(call.describe() + " is called in a"
-                    + " transaction that began without the fence of its leadership. Put @LeaderOnly on the method that"
-                    + " begins the transaction, or call this method outside the transaction.");
+    private static void requireFenceable(Leadership leadership, GuardedCall call) {
+        TransactionState state = TransactionState.checkedFor(call);
+        if (state != TransactionState.NONE && TrackedTransaction.isUnfenced(leadership)) {
+            CallKind.UNFENCED_LEADER.check(state, call.describe());
         }
     }
 

@@ -55,13 +55,8 @@ public final class BatonLockAutoConfiguration extends PostProcessorConfiguration
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     AnnotationPostProcessor batonClusterLocks() {
         var interceptor = beans().getBean("batonClusterLockInterceptor", ClusterLockInterceptor.class);
-        return new AnnotationPostProcessor(beans(), ClusterLock.class, interceptor, interceptor::check, 2);
-    }
-
-    @Bean
-    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static TransactionCheck batonTransactionCheck() {
-        return new TransactionCheck();
+        return new AnnotationPostProcessor(beans(), ClusterLock.class, interceptor, interceptor::check, 2)
+                .insideEventPublications();
     }
 
     @Configuration(proxyBeanMethods = false)

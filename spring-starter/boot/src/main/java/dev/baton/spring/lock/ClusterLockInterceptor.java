@@ -5,6 +5,7 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Annotated;
 import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.internal.AttributeCheck;
+import dev.baton.spring.transaction.ListenerCheck;
 import dev.baton.spring.transaction.OpenInView;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -55,10 +56,11 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
     /**
      * Checks the annotation of a method.
      *
-     * @throws BatonConfigurationException if a name, a timeout or a key is invalid, or open-in-view is on by default
+     * @throws BatonConfigurationException if a name, a timeout or a key is invalid, open-in-view is on by default, or the method is a listener whose lock would always be refused
      */
     void check(Class<?> type, Method method) {
         OpenInView.requireExplicit(beans);
+        ListenerCheck.check(beans, ClusterLock.class, type, method);
         ClusterLock lock = annotationOf(method);
         name(lock, method);
         timeout(method, beans::resolveEmbeddedValue);

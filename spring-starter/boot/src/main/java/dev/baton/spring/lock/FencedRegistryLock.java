@@ -12,7 +12,10 @@ import java.util.concurrent.locks.Lock;
  *       holder sees the changes. If the lock was lost, the transaction rolls back.
  *   <li>In a callback after a transaction, such as a {@code @TransactionalEventListener} without {@code @Async},
  *       acquiring the lock throws an {@link IllegalStateException}, unless the thread already holds it.
- *   <li>{@link #lock()} waits indefinitely, even across connection loss and session expiry.
+ *   <li>{@link #lock()} waits indefinitely, even across connection loss and session expiry. But while a transaction of the
+ *       thread keeps a lock that it has unlocked, two transactions could wait for each other. {@code lock()} and
+ *       {@code lockInterruptibly()} then throw a {@link org.springframework.dao.CannotAcquireLockException} after the
+ *       session timeout plus five seconds.
  *   <li>{@link #unlock()} throws {@link java.util.ConcurrentModificationException} if the lock was lost, as Spring
  *       Integration's other registries do. Another holder may have been active at the same time. A resource that checks
  *       the fencing token rejects the late writes.

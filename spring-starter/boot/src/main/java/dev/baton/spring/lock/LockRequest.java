@@ -7,6 +7,7 @@ import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.annotation.LockNotAcquiredException;
 import dev.baton.spring.intercept.GuardedCall;
+import dev.baton.spring.transaction.CallKind;
 import dev.baton.spring.transaction.TransactionState;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.List;
  * @param timeout how long the call waits for all of them together; zero if it does not wait
  */
 record LockRequest(GuardedCall call, BatonClient client, List<String> paths, Duration timeout, LockOptions options) {
-    /** Returns a lock that skips the {@link TransactionCheck}, which {@link #requireCommitBeforeRelease} replaces. */
+    /** Returns a lock that skips the check of {@link CallKind#MUTEX}, which {@link #check} replaces. */
     Mutex mutex(String path) {
         return Mutex.on(RecipeContext.withoutLockCheck(client), path, options);
     }
@@ -44,17 +45,7 @@ record LockRequest(GuardedCall call, BatonClient client, List<String> paths, Dur
     }
 
     /** Rejects the acquisition of a lock in a transaction that could commit after the release. */
-    void requireCommitBeforeRelease(TransactionState state, String path) {
-        if (state == TransactionState.ENDED) {
-            throw state.refusal(call.describe());
-        }
-        if (state == TransactionState.OPEN) {
-            throw new IllegalStateException(call.describe()
-                    + " is called in a transaction, which would commit after the lock " + path
-                    + " is released. Call it outside the transaction, or put @ClusterLock on the method that begins"
-                    + " the transaction. If that method needs several locks, list them: keys = {\"#from\", \"#to\"}."
-                    + " The keys share one name, and exclude only methods with the same name and key. To lock two kinds"
-                    + " of thing, give all their methods one name, and prefix each key, as in \"'event-' + #id\".");
-        }
+    void check(CallKind kind, TransactionState state, String path) {
+        kind.check(state, "cannot acquire the lock " + path + ": " + call.describe());
     }
 }

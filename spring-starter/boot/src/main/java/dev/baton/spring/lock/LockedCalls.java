@@ -12,6 +12,7 @@ import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ResultCheck;
 import dev.baton.spring.recipes.RecipeSource;
+import dev.baton.spring.transaction.CallKind;
 import dev.baton.spring.transaction.SecondLevelCache;
 import dev.baton.spring.transaction.TransactionState;
 import io.micrometer.observation.Observation;
@@ -71,9 +72,9 @@ final class LockedCalls implements CallLocks, RecipeSource {
         if (!call.isReactive()) {
             return invokeOnThisThread(request);
         }
-        // The method runs on another thread, so it cannot join a transaction that is read-only or has ended.
-        if (TransactionState.outsideTests() == TransactionState.OPEN && !TransactionState.isBegunBy(call)) {
-            request.requireCommitBeforeRelease(TransactionState.OPEN, ordered.get(0));
+        TransactionState state = TransactionState.outsideTests();
+        if (state != TransactionState.NONE && !TransactionState.isBegunBy(call)) {
+            request.check(CallKind.REACTIVE_LOCK, state, ordered.get(0));
         }
         return new ReactiveLock(this, request, observations).call();
     }
@@ -101,7 +102,7 @@ final class LockedCalls implements CallLocks, RecipeSource {
                 // under the lock, is fenced, and completes before the release.
                 Hold hold = Hold.join(LeaseScope.current(), request.client(), path);
                 if (hold == null) {
-                    request.requireCommitBeforeRelease(transaction, path);
+                    request.check(CallKind.CLUSTER_LOCK, transaction, path);
                     hold = acquire(request, path, startNanos);
                     parent = hold.observation();
                 }

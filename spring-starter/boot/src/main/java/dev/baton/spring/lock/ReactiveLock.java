@@ -7,6 +7,7 @@ import dev.baton.spring.intercept.ApplicationScheduler;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ReactiveCalls;
 import dev.baton.spring.intercept.UseCount;
+import dev.baton.spring.transaction.CallKind;
 import dev.baton.spring.transaction.TransactionState;
 import dev.baton.spring.transaction.Transactions;
 import io.micrometer.observation.Observation;
@@ -198,11 +199,11 @@ final class ReactiveLock {
                     || TransactionState.isBegunBy(request.call())) {
                 return;
             }
-            if (!transaction.isCurrentTransactionReadOnly()) {
-                request.requireCommitBeforeRelease(
-                        TransactionState.OPEN, request.paths().get(0));
-            } else if (TransactionState.isJoinedForWritesBy(request.call())) {
-                throw TransactionState.READ_ONLY.refusal(request.call().describe());
+            TransactionState state =
+                    transaction.isCurrentTransactionReadOnly() ? TransactionState.READ_ONLY : TransactionState.OPEN;
+            request.check(CallKind.REACTIVE_LOCK, state, request.paths().get(0));
+            if (TransactionState.isJoinedForWritesBy(request.call())) {
+                CallKind.JOIN.check(state, request.call().describe());
             }
         }
     }

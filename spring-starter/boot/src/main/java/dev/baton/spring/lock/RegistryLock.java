@@ -5,29 +5,37 @@ import dev.baton.recipes.LockState;
 import dev.baton.recipes.lock.JavaLock;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
+import dev.baton.spring.transaction.CallKind;
+import dev.baton.spring.transaction.DeferredRelease;
 import dev.baton.spring.transaction.SecondLevelCache;
 import dev.baton.spring.transaction.ThreadLock;
 import dev.baton.spring.transaction.TransactionState;
+import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** A registry lock, which adapts a JDK-style lock to Spring's conventions and transactions. */
 final class RegistryLock implements FencedRegistryLock {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryLock.class);
+    private static final Duration CRASH_MARGIN = Duration.ofSeconds(5);
+    private static final int NAMED_LOCKS_MAX = 10;
 
     private final Mutex mutex;
+    private final Supplier<Duration> sessionTimeout;
     private final JavaLock lock;
     private final ThreadLock ofThread;
     private final LockObservations observations;
     private final ActiveLocks active;
 
-    RegistryLock(Mutex mutex, LockObservations observations, ActiveLocks active) {
+    RegistryLock(Mutex mutex, Supplier<Duration> sessionTimeout, LockObservations observations, ActiveLocks active) {
         this.active = active;
         this.mutex = mutex;
+        this.sessionTimeout = sessionTimeout;
         this.observations = observations;
         this.lock = mutex.asJavaLock();
         this.ofThread = new ThreadLock(mutex.path());
@@ -39,9 +47,8 @@ final class RegistryLock implements FencedRegistryLock {
 
     /** Acquires the lock and records it as an active lock. */
     private <E extends Exception> boolean acquire(Acquisition<E> acquisition) throws E {
-        // Spring has no callback after it has reset the connection of an ended transaction, so the release cannot wait.
-        if (TransactionState.outsideTests() == TransactionState.ENDED && ofThread.holdCount() == 0) {
-            throw TransactionState.ENDED.refusal("the lock " + mutex.path());
+        if (ofThread.holdCount() == 0) {
+            CallKind.REGISTRY_LOCK.check(TransactionState.outsideTests(), "the lock " + mutex.path());
         }
         // Observe the wait only inside another observation. This excludes Spring Integration's leader initiators, which
         // reacquire their lock constantly.
@@ -72,18 +79,46 @@ final class RegistryLock implements FencedRegistryLock {
 
     @Override
     public void lock() {
-        acquire(() -> {
-            lock.lock();
-            return true;
-        });
+        long startNanos = System.nanoTime();
+        boolean interrupted = Thread.interrupted();
+        try {
+            while (true) {
+                try {
+                    waitForLock(startNanos);
+                    return;
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        acquire(() -> {
-            lock.lockInterruptibly();
-            return true;
-        });
+        waitForLock(System.nanoTime());
+    }
+
+    private void waitForLock(long startNanos) throws InterruptedException {
+        if (DeferredRelease.keptRegistryLocks().findAny().isEmpty()) {
+            acquire(() -> {
+                lock.lockInterruptibly();
+                return true;
+            });
+            return;
+        }
+        // Deferred releases can deadlock code that never holds two locks. The limit still outlasts a crashed holder.
+        Duration limit = sessionTimeout.get().plus(CRASH_MARGIN);
+        if (!tryLock(limit.toNanos() - (System.nanoTime() - startNanos), TimeUnit.NANOSECONDS)) {
+            throw new CannotAcquireLockException("cannot acquire the lock " + mutex.path() + " within "
+                    + limit.toSeconds() + "s, while this thread's transaction keeps "
+                    + DeferredRelease.keptRegistryLocks().limit(NAMED_LOCKS_MAX).toList() + " until it ends. Another"
+                    + " transaction may take these locks in the opposite order, so that they wait for each other in a"
+                    + " cycle. Take them in the same order everywhere, or use tryLock(timeout) to wait longer.");
+        }
     }
 
     @Override
@@ -100,9 +135,8 @@ final class RegistryLock implements FencedRegistryLock {
     public void unlock() {
         LockHandle handle = handle();
         ofThread.setHoldCount(ofThread.holdCount() - 1);
-        TransactionState state = TransactionState.current();
-        if (state == TransactionState.OPEN || state == TransactionState.READ_ONLY) {
-            TransactionSynchronizationManager.registerSynchronization(new ReleaseAfterTransaction());
+        if (CallKind.RELEASE.isDeferredIn(TransactionState.current())) {
+            DeferredRelease.register(mutex.path(), this::requireNeverLost, this::releaseAfterTransaction);
             requireNeverLost();
             return;
         }
@@ -113,21 +147,12 @@ final class RegistryLock implements FencedRegistryLock {
         }
     }
 
-    /** Releases the lock after the transaction completes, and prevents the commit if the lock was lost. */
-    private final class ReleaseAfterTransaction implements TransactionSynchronization {
-        @Override
-        public void beforeCommit(boolean readOnly) {
-            requireNeverLost();
-        }
-
-        @Override
-        public void afterCompletion(int status) {
-            try {
-                releaseOnce();
-            } catch (LockLostException e) {
-                if (status != STATUS_ROLLED_BACK) {
-                    LOG.warn("the lock was lost during the commit path={}", mutex.path(), e);
-                }
+    private void releaseAfterTransaction(int status) {
+        try {
+            releaseOnce();
+        } catch (LockLostException e) {
+            if (status != TransactionSynchronization.STATUS_ROLLED_BACK) {
+                LOG.warn("the lock was lost during the commit path={}", mutex.path(), e);
             }
         }
     }

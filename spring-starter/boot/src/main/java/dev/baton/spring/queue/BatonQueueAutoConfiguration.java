@@ -5,6 +5,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.internal.AotBuild;
 import dev.baton.spring.internal.PostProcessorConfiguration;
 import dev.baton.spring.recipes.RecipeLifecycle;
 import dev.baton.spring.transaction.TransactionGuardConfiguration;
@@ -46,6 +47,7 @@ public final class BatonQueueAutoConfiguration extends PostProcessorConfiguratio
             WorkQueues queues, ObjectProvider<QueueTemplate.Outbox> outbox, Environment environment) {
         QueueTemplate.Outbox found = outbox.getIfAvailable();
         if (found == null && environment.getProperty(TransactionalOutbox.ENABLED, Boolean.class, false)) {
+            AotBuild.refuseLateProperty(TransactionalOutbox.ENABLED, "true");
             throw new BatonConfigurationException(
                     TransactionalOutbox.ENABLED,
                     "true",

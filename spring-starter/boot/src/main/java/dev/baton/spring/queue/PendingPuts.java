@@ -1,6 +1,6 @@
 package dev.baton.spring.queue;
 
-import dev.baton.spring.transaction.TransactionState;
+import dev.baton.spring.transaction.TransactionCallbacks;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -8,7 +8,6 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * The pending puts of one transaction. They share a single synchronization, because Spring skips the remaining
@@ -20,21 +19,21 @@ final class PendingPuts implements TransactionSynchronization {
     private final List<Runnable> puts = new ArrayList<>();
     private final Map<Object, Integer> putsAtSavepoint = new IdentityHashMap<>();
 
-    /** Defers a put until the current transaction has committed. Returns false if there is no transaction. */
+    /**
+     * Defers a put until the innermost transaction has committed. Returns false if that is too late: after the end,
+     * Spring accepts callbacks only during {@code afterCommit} and in a method that joins the transaction.
+     */
     static boolean defer(Runnable put) {
-        // After a transaction has ended, Spring accepts callbacks only during afterCommit and in a method that joins
-        // it.
-        if (TransactionState.current() == TransactionState.NONE
-                || !TransactionSynchronizationManager.isSynchronizationActive()) {
+        List<TransactionCallbacks> transactions = TransactionCallbacks.current();
+        if (transactions.isEmpty()) {
             return false;
         }
-        for (TransactionSynchronization registered : TransactionSynchronizationManager.getSynchronizations()) {
-            if (registered instanceof PendingPuts pending) {
-                return pending.puts.add(put);
-            }
+        PendingPuts pending =
+                transactions.get(0).ofType(PendingPuts.class).findAny().orElse(null);
+        if (pending == null) {
+            pending = new PendingPuts();
+            transactions.get(0).add(pending);
         }
-        PendingPuts pending = new PendingPuts();
-        TransactionSynchronizationManager.registerSynchronization(pending);
         return pending.puts.add(put);
     }
 

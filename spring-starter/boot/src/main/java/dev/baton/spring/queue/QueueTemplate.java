@@ -1,7 +1,8 @@
 package dev.baton.spring.queue;
 
 import dev.baton.recipes.queue.WorkQueue;
-import dev.baton.spring.transaction.Transactions;
+import dev.baton.spring.transaction.CallKind;
+import dev.baton.spring.transaction.TransactionState;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +85,7 @@ public class QueueTemplate {
             return;
         }
         Runnable put = () -> queues.put(queue, item, delay);
-        if (!Transactions.areAvailable() || !PendingPuts.defer(put)) {
+        if (!CallKind.PUT.isDeferredIn(TransactionState.current()) || !PendingPuts.defer(put)) {
             put.run();
         }
     }

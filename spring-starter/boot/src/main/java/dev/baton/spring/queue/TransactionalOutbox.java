@@ -9,6 +9,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.jdbc.ManagedDataSource;
 import dev.baton.spring.jdbc.RequiredTable;
+import dev.baton.spring.transaction.CallKind;
 import dev.baton.spring.transaction.TrackedTransaction;
 import dev.baton.spring.transaction.TransactionState;
 import java.sql.Connection;
@@ -108,15 +109,10 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
                 })
                 .findFirst()
                 .orElse(null);
-        TransactionState current = TransactionState.current();
-        if ((current == TransactionState.OPEN || current == TransactionState.READ_ONLY)
-                && (own == null || !own.isCurrent())) {
-            throw new IllegalStateException("cannot put an item into " + queue + " after the commit, because this"
-                    + " transaction is not on the outbox's database. Use the transaction manager bean of that database,"
-                    + " or set " + MANAGER);
-        }
-        if (current == TransactionState.READ_ONLY && PendingPuts.defer(() -> put(queue, item, delay))) {
-            return; // it cannot write the row, and commits nothing that the item has to be atomic with
+        if (own == null || own != TrackedTransaction.innermost()) {
+            CallKind.OUTBOX_PUT_ELSEWHERE.check(TransactionState.current(), "an item for " + queue);
+        } else if (CallKind.OUTBOX_PUT.isDeferredIn(own.state()) && PendingPuts.defer(() -> put(queue, item, delay))) {
+            return;
         }
         if (starting) {
             found.schema().initializeAtStartup(beans);

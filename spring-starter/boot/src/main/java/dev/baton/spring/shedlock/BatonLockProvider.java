@@ -9,6 +9,8 @@ import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.internal.PathNames;
+import dev.baton.spring.transaction.CallKind;
+import dev.baton.spring.transaction.DeferredRelease;
 import dev.baton.spring.transaction.TransactionState;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -63,7 +65,7 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
     public Optional<SimpleLock> lock(LockConfiguration task) {
         String path = PathNames.child(root, PathNames.encode(task.getName()));
         cleaner.start();
-        if (isInTransaction()) {
+        if (defersRelease()) {
             DeferredRelease.runNow(path); // otherwise, a second run in this transaction would be skipped
         }
         try {
@@ -94,9 +96,8 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
         }
     }
 
-    private static boolean isInTransaction() {
-        TransactionState state = TransactionState.outsideTests();
-        return state == TransactionState.OPEN || state == TransactionState.READ_ONLY;
+    private static boolean defersRelease() {
+        return CallKind.RELEASE.isDeferredIn(TransactionState.outsideTests());
     }
 
     /**
@@ -151,8 +152,8 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
 
         @Override
         public void unlock() {
-            if (isInTransaction()) {
-                DeferredRelease.register(path, this::release);
+            if (defersRelease()) {
+                DeferredRelease.register(path, /* veto= */ null, status -> release());
             } else {
                 release();
             }

@@ -1,6 +1,7 @@
 package dev.baton.spring.transaction;
 
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.internal.AotBuild;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.env.Environment;
 
@@ -10,10 +11,13 @@ public final class OpenInView {
 
     private OpenInView() {}
 
-    /** Fails if open-in-view is enabled only by Spring Boot's default. */
+    /** Fails if open-in-view is enabled only by Spring Boot's default, or by an AOT build. */
     public static void requireExplicit(BeanFactory beans) {
-        if (beans.containsBean("openEntityManagerInViewInterceptor")
-                && !beans.getBean(Environment.class).containsProperty(PROPERTY)) {
+        if (!beans.containsBean("openEntityManagerInViewInterceptor")) {
+            return;
+        }
+        String value = beans.getBean(Environment.class).getProperty(PROPERTY);
+        if (value == null) {
             throw new BatonConfigurationException(
                     PROPERTY,
                     null,
@@ -21,6 +25,9 @@ public final class OpenInView {
                             + " before the lock, and can overwrite another holder's update",
                     "Set " + PROPERTY + "=false. If you need it, set it to true, and call EntityManager.refresh on the"
                             + " entities that a locked method uses.");
+        }
+        if (!Boolean.parseBoolean(value)) {
+            AotBuild.refuseLateProperty(PROPERTY, value);
         }
     }
 }

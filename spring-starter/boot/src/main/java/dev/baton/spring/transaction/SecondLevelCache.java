@@ -6,17 +6,17 @@ import jakarta.persistence.CacheRetrieveMode;
 import jakarta.persistence.EntityManager;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** JPA's cache of entities, collections and queries, which lacks what holders on other instances have written. */
 public final class SecondLevelCache {
     private SecondLevelCache() {}
 
-    /** Makes this thread's open transaction read from the database, if the thread holds a lock. */
+    /** Makes this thread's open transactions read from the database, if the thread holds a lock. */
     public static void bypassIfLocked() {
-        TrackedTransaction transaction = Transactions.hasJpa() && isLocked() ? TrackedTransaction.innermost() : null;
-        if (transaction != null && transaction.isCurrent()) {
-            Bypass.begin(transaction);
+        if (Transactions.hasJpa() && isLocked()) {
+            TrackedTransaction.bound().stream()
+                    .filter(transaction -> transaction.state() != TransactionState.ENDED)
+                    .forEach(Bypass::begin);
         }
     }
 
@@ -35,7 +35,7 @@ public final class SecondLevelCache {
                 EntityManager entities = holder.getEntityManager();
                 if (!"BYPASS".equals(String.valueOf(entities.getProperties().get(MODE)))) {
                     entities.setProperty(MODE, CacheRetrieveMode.BYPASS);
-                    TransactionSynchronizationManager.registerSynchronization(new Bypass(entities));
+                    transaction.register(new Bypass(entities));
                 }
             }
         }

@@ -12,6 +12,7 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -29,6 +30,7 @@ public final class TrackedTransaction implements TransactionSynchronization {
     private final ConfigurableTransactionManager manager;
     private final DefaultTransactionStatus status;
     private final ConfigurableBeanFactory beans;
+    private final @Nullable Fence fence;
 
     /** What the manager has bound to the thread, such as a connection. It unbinds that to suspend the transaction. */
     private final @Nullable Object resourceHolder;
@@ -36,15 +38,27 @@ public final class TrackedTransaction implements TransactionSynchronization {
     /** The annotated methods in which the transaction began. */
     private final @Nullable LeaseScope scope = LeaseScope.current();
 
+    /** Baton's callbacks. Spring knows the first {@link #registered} of them. */
+    private final List<TransactionSynchronization> callbacks = new ArrayList<>();
+
+    private int registered;
+
+    /** Whether Spring has set the callbacks aside, which it does for any inner transaction of any manager. */
+    private boolean callbacksSuspended;
+
     private boolean ended;
     private volatile boolean committed;
     private Runnable afterCommit = () -> {};
 
-    private TrackedTransaction(
-            ConfigurableTransactionManager manager, DefaultTransactionStatus status, ConfigurableBeanFactory beans) {
+    TrackedTransaction(
+            ConfigurableTransactionManager manager,
+            DefaultTransactionStatus status,
+            ConfigurableBeanFactory beans,
+            @Nullable Fence fence) {
         this.manager = manager;
         this.status = status;
         this.beans = beans;
+        this.fence = fence;
         this.resourceHolder = resourceHolderOf(manager);
     }
 
@@ -54,29 +68,24 @@ public final class TrackedTransaction implements TransactionSynchronization {
                 : null;
     }
 
-    static void begin(
-            ConfigurableTransactionManager manager, DefaultTransactionStatus status, ConfigurableBeanFactory beans) {
-        TrackedTransaction transaction = new TrackedTransaction(manager, status, beans);
+    void begin() {
         List<TrackedTransaction> all = all();
-        all.add(0, transaction);
+        all.add(0, this);
         store(all);
         if (status.isNewSynchronization()) {
-            TransactionSynchronizationManager.registerSynchronization(transaction);
+            TransactionSynchronizationManager.registerSynchronization(this);
         }
     }
 
     static void forget(TransactionExecution execution, boolean committed) {
-        if (execution instanceof DefaultTransactionStatus finished && finished.isNewTransaction()) {
-            List<TrackedTransaction> all = all();
-            // Do not compare the status itself, since the fence rolls back with a copy.
-            for (int i = 0; i < all.size(); i++) {
-                if (all.get(i).status.getTransaction() == finished.getTransaction()) {
-                    all.remove(i).committed = committed;
-                    break;
-                }
+        List<TrackedTransaction> all = all();
+        for (int i = 0; i < all.size(); i++) {
+            if (all.get(i).status == execution) {
+                all.remove(i).committed = committed;
+                break;
             }
-            store(all);
         }
+        store(all);
     }
 
     /** Returns a new list of this thread's transactions, innermost first, including those that are suspended. */
@@ -106,9 +115,18 @@ public final class TrackedTransaction implements TransactionSynchronization {
         return bound;
     }
 
-    static @Nullable TrackedTransaction innermost() {
+    /** Returns the innermost transaction that a method could join, or null if there is none or it is not tracked. */
+    public static @Nullable TrackedTransaction innermost() {
         List<TrackedTransaction> bound = bound();
-        return bound.isEmpty() ? null : bound.get(0);
+        return bound.isEmpty() || bound.get(0).enclosesUntracked() ? null : bound.get(0);
+    }
+
+    /** Returns whether another transaction has replaced this one's callbacks without telling our listener. */
+    private boolean enclosesUntracked() {
+        return !ended
+                && callbacksSuspended
+                && TransactionSynchronizationManager.isActualTransactionActive()
+                && all().get(0) == this;
     }
 
     /**
@@ -136,11 +154,16 @@ public final class TrackedTransaction implements TransactionSynchronization {
         String text = StringUtils.hasLength(qualifier) ? qualifier : BeanFactoryAnnotationUtils.getQualifierValue(type);
         String name = text == null ? null : beans.resolveEmbeddedValue(text);
         try {
-            return name == null || name.isEmpty()
-                    ? beans.getBean(TransactionManager.class)
-                    : BeanFactoryAnnotationUtils.qualifiedBeanOfType(beans, TransactionManager.class, name);
+            if (StringUtils.hasLength(name)) {
+                return BeanFactoryAnnotationUtils.qualifiedBeanOfType(beans, TransactionManager.class, name);
+            }
+            // The interceptor has a manager of its own only if a TransactionManagementConfigurer has chosen one.
+            TransactionAspectSupport interceptor =
+                    beans.getBeanProvider(TransactionAspectSupport.class).getIfUnique();
+            TransactionManager chosen = interceptor == null ? null : interceptor.getTransactionManager();
+            return chosen == null ? beans.getBean(TransactionManager.class) : chosen;
         } catch (BeansException e) {
-            return null; // for example, a TransactionManagementConfigurer or a child context provides it
+            return null; // for example, a child context provides it
         }
     }
 
@@ -154,6 +177,16 @@ public final class TrackedTransaction implements TransactionSynchronization {
         return pending.isEmpty() ? null : () -> pending.stream().allMatch(one -> one.committed);
     }
 
+    /** Returns whether the innermost fenced transaction of this thread began without the fence of a lease. */
+    public static boolean isUnfenced(FencedLease lease) {
+        return all().stream().filter(one -> one.fence() != null).limit(1).anyMatch(one -> !one.beganUnder(lease));
+    }
+
+    /** Returns null if the transaction is read-only, or its manager has no fence. */
+    public @Nullable Fence fence() {
+        return isReadOnly() ? null : fence;
+    }
+
     public ConfigurableTransactionManager manager() {
         return manager;
     }
@@ -165,14 +198,16 @@ public final class TrackedTransaction implements TransactionSynchronization {
         return isReadOnly() ? TransactionState.READ_ONLY : TransactionState.OPEN;
     }
 
-    /** Returns whether a callback that is registered now belongs to this transaction. */
-    public boolean isCurrent() {
-        return TransactionSynchronizationManager.isSynchronizationActive()
-                && TransactionSynchronizationManager.getSynchronizations().contains(this);
+    /** Adds a callback to this transaction, even if another one hides it. It must not have ended. */
+    void register(TransactionSynchronization callback) {
+        callbacks.add(callback);
+        if (!callbacksSuspended) {
+            resume();
+        }
     }
 
-    public boolean is(TransactionExecution execution) {
-        return status == execution;
+    List<TransactionSynchronization> callbacks() {
+        return callbacks;
     }
 
     public boolean beganUnder(FencedLease lease) {
@@ -192,6 +227,19 @@ public final class TrackedTransaction implements TransactionSynchronization {
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void suspend() {
+        callbacksSuspended = true;
+    }
+
+    @Override
+    public void resume() {
+        callbacksSuspended = false;
+        while (registered < callbacks.size()) {
+            TransactionSynchronizationManager.registerSynchronization(callbacks.get(registered++));
+        }
     }
 
     @Override

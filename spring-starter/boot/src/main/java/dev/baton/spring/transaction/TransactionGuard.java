@@ -1,13 +1,20 @@
 package dev.baton.spring.transaction;
 
+import dev.baton.client.BatonClient;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.spring.intercept.LeaseScope;
 import jakarta.persistence.FlushModeType;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.ConfigurableTransactionManager;
@@ -15,58 +22,133 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Registers itself with all transaction managers, and {@linkplain TrackedTransaction tracks} their transactions. Under
- * the leases of annotated methods, a transaction bypasses the {@link SecondLevelCache}, and commits only if the client
- * can prove that it still holds them.
+ * Adds one listener to each transaction manager, which fences and {@linkplain TrackedTransaction tracks} its
+ * transactions. Under the leases of annotated methods, a transaction bypasses the {@link SecondLevelCache}, and commits
+ * only if the client can prove that it still holds them. The guard also makes each client bean refuse a
+ * {@link CallKind#MUTEX} that would be released before the commit.
  */
-public final class TransactionGuard implements BeanPostProcessor {
-    private final ConfigurableBeanFactory beans;
+public final class TransactionGuard implements BeanPostProcessor, PriorityOrdered, SmartInitializingSingleton {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionGuard.class);
 
-    TransactionGuard(ConfigurableBeanFactory beans) {
+    private final ConfigurableBeanFactory beans;
+    private final Fence.@Nullable Factory fences;
+
+    TransactionGuard(ConfigurableBeanFactory beans, Fence.@Nullable Factory fences) {
         this.beans = beans;
+        this.fences = fences;
+    }
+
+    /**
+     * Spring creates this processor first, so that it also sees the beans that other post-processors and advisors depend
+     * on, such as the manager of a {@code TransactionManagementConfigurer}.
+     */
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE;
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        Object target = bean instanceof TransactionManager ? AopProxyUtils.getSingletonTarget(bean) : null;
-        if (target != null) {
-            postProcessAfterInitialization(target, name);
-        } else if (bean instanceof ConfigurableTransactionManager manager) {
-            addListenerOnce(manager, new Listener(manager, beans));
-        }
+        guard(beans, name, bean);
         return bean;
     }
 
-    /** Adds a listener unless the manager has one of its class, since a manager can have several bean names. */
-    public static void addListenerOnce(ConfigurableTransactionManager manager, TransactionExecutionListener listener) {
-        // Copy the application's list, which may be immutable or shared with another manager.
-        List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
-        if (listeners.stream().noneMatch(listener.getClass()::isInstance)) {
-            listeners.add(listener);
-            manager.setTransactionExecutionListeners(listeners);
+    /** Catches up on the beans that no post-processor sees, and on managers whose listeners were replaced. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        BeanFactory factory = beans;
+        while (factory instanceof ConfigurableBeanFactory context) {
+            for (String name : context.getSingletonNames()) {
+                if (guard(context, name, context.getSingleton(name))) {
+                    LOG.warn(
+                            "the transaction manager {} lacks Baton's listener, so its transactions during startup were"
+                                    + " not guarded; adding it now. This happens if a manager is created before the"
+                                    + " post-processors or in a parent context, or if its listeners are replaced.",
+                            name);
+                }
+            }
+            factory = context.getParentBeanFactory();
+        }
+        if (fences != null) {
+            fences.initialize();
         }
     }
 
-    private record Listener(ConfigurableTransactionManager manager, ConfigurableBeanFactory beans)
-            implements TransactionExecutionListener {
+    /** Returns whether the bean is a transaction manager that had no listener yet. */
+    private boolean guard(ConfigurableBeanFactory owner, String name, @Nullable Object bean) {
+        if (bean instanceof BatonClient client && client.state() != null) { // the state of a mock is null
+            RecipeContext.of(client)
+                    .setLockCheck(path -> CallKind.MUTEX.check(TransactionState.outsideTests(), "the lock " + path));
+        }
+        // A TransactionManagementConfigurer may give the interceptor a manager that is not a bean.
+        if (bean instanceof TransactionAspectSupport interceptor
+                && interceptor.getTransactionManager() instanceof ConfigurableTransactionManager manager
+                && listenerOf(manager) == null) {
+            return guard(owner, name, manager);
+        }
+        Object target = bean instanceof TransactionManager ? AopProxyUtils.getSingletonTarget(bean) : null;
+        if (target != null) {
+            return guard(owner, name, target);
+        }
+        return bean instanceof ConfigurableTransactionManager manager && addListener(owner, name, manager);
+    }
+
+    private boolean addListener(ConfigurableBeanFactory owner, String name, ConfigurableTransactionManager manager) {
+        Listener present = listenerOf(manager);
+        Fence fence = fences == null ? null : fences.fenceOf(manager, name);
+        // A manager can have several bean names, of which only a later one may be listed for the fence.
+        if (present == null || (present.fence() == null && fence != null)) {
+            // Copy the application's list, which may be immutable or shared with another manager.
+            List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+            listeners.remove(present);
+            listeners.add(new Listener(manager, owner, fence));
+            manager.setTransactionExecutionListeners(listeners);
+        }
+        return present == null;
+    }
+
+    private static @Nullable Listener listenerOf(ConfigurableTransactionManager manager) {
+        return (Listener) manager.getTransactionExecutionListeners().stream()
+                .filter(Listener.class::isInstance)
+                .findAny()
+                .orElse(null);
+    }
+
+    private record Listener(
+            ConfigurableTransactionManager manager,
+            ConfigurableBeanFactory beans,
+            @Nullable Fence fence) implements TransactionExecutionListener {
+        @Override
+        public void beforeBegin(TransactionExecution transaction) {
+            // A savepoint is not a new transaction, and is covered by the enclosing one.
+            if (fence != null && transaction.isNewTransaction()) {
+                fence.takeOver(transaction);
+            }
+        }
+
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-            if (failure == null
-                    && transaction instanceof DefaultTransactionStatus status
-                    && status.isNewTransaction()) {
-                TrackedTransaction.begin(manager, status, beans);
-                SecondLevelCache.bypassIfLocked();
-            }
-            if (failure != null || !TransactionSynchronizationManager.isSynchronizationActive()) {
+            if (failure != null) {
                 return;
             }
-            for (LeaseScope scope = LeaseScope.current(); scope != null; scope = scope.outer()) {
-                TransactionSynchronizationManager.registerSynchronization(new CommitCheck(scope));
+            if (transaction instanceof DefaultTransactionStatus status && status.isNewTransaction()) {
+                // The fence goes first, so that nothing else has to be undone if it rolls the transaction back.
+                if (fence != null && !status.isReadOnly()) {
+                    fence.raise(status);
+                }
+                new TrackedTransaction(manager, status, beans, fence).begin();
+                SecondLevelCache.bypassIfLocked();
+            }
+            if (TransactionSynchronizationManager.isSynchronizationActive()) {
+                for (LeaseScope scope = LeaseScope.current(); scope != null; scope = scope.outer()) {
+                    TransactionSynchronizationManager.registerSynchronization(new CommitCheck(scope));
+                }
             }
         }
 

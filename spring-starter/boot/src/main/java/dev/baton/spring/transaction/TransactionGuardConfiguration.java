@@ -1,5 +1,6 @@
 package dev.baton.spring.transaction;
 
+import dev.baton.spring.internal.AotBuild;
 import dev.baton.spring.internal.PostProcessorConfiguration;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -16,6 +17,12 @@ public class TransactionGuardConfiguration extends PostProcessorConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     TransactionGuard batonTransactionGuard() {
-        return new TransactionGuard(beans());
+        if (beans().containsLocalBean(Fence.FACTORY_BEAN_NAME)) {
+            return new TransactionGuard(beans(), beans().getBean(Fence.FACTORY_BEAN_NAME, Fence.Factory.class));
+        }
+        if (environment().getProperty(Fence.ENABLED, Boolean.class, false)) {
+            AotBuild.refuseLateProperty(Fence.ENABLED, "true");
+        }
+        return new TransactionGuard(beans(), null);
     }
 }

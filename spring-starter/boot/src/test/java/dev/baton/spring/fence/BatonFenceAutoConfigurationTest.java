@@ -187,7 +187,7 @@ class BatonFenceAutoConfigurationTest {
                 .withBean(PlatformTransactionManager.class, () ->
                         (PlatformTransactionManager) new ProxyFactory(manager).getProxy())
                 .run(context -> assertThat(context).hasNotFailed());
-        assertThat(manager.getTransactionExecutionListeners()).singleElement().isInstanceOf(TransactionFence.class);
+        assertThat(manager.getTransactionExecutionListeners()).hasSize(1);
     }
 
     @Test

@@ -16,25 +16,30 @@ import java.util.ArrayList;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.function.ThrowingSupplier;
 
 /** Checks that the next holder of a lock sees what a transaction has written under it. */
 @Timeout(180)
@@ -150,6 +155,69 @@ class TransactionTest {
         other.unlock();
         assertThatExceptionOfType(IllegalMonitorStateException.class)
                 .isThrownBy(() -> registry.obtain("until the end").unlock());
+    }
+
+    @Test
+    @Tag("extended")
+    void onlyAWaitBehindADeferredReleaseIsLimited() throws Exception {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try (BatonClient client = BatonClient.connect(
+                ClientOptions.of(server.connectString()).withSessionTimeout(Duration.ofSeconds(2)))) {
+            BatonLockRegistry locks = new BatonLockRegistry(client, "/registry");
+            Lock busy = elsewhere.obtain("busy");
+            busy.lock();
+            Future<?> patient = threads.submit(() -> transactions.executeWithoutResult(status -> {
+                lockAndUnlock(locks.obtain("held"));
+                locks.obtain("held").lock();
+                increment(locks.obtain("busy"));
+                locks.obtain("held").unlock();
+            }));
+
+            CyclicBarrier bothKeepALock = new CyclicBarrier(2);
+            List<Future<Throwable>> cycle = new ArrayList<>();
+            for (List<String> keys : List.of(List.of("a", "b"), List.of("b", "a"))) {
+                cycle.add(threads.submit(() -> catchThrowable(() -> transactions.executeWithoutResult(status -> {
+                    lockAndUnlock(locks.obtain(keys.get(0)));
+                    ThrowingSupplier.of(bothKeepALock::await).get();
+                    Thread.currentThread().interrupt();
+                    try {
+                        lockAndUnlock(locks.obtain(keys.get(1)));
+                    } finally {
+                        assertThat(Thread.interrupted()).isTrue();
+                    }
+                }))));
+            }
+            List<Throwable> failures = new ArrayList<>();
+            for (Future<Throwable> transaction : cycle) {
+                failures.add(transaction.get(60, TimeUnit.SECONDS));
+            }
+            assertThat(failures)
+                    .filteredOn(Objects::nonNull)
+                    .isNotEmpty()
+                    .allSatisfy(failure -> assertThat(failure)
+                            .isInstanceOf(CannotAcquireLockException.class)
+                            .hasMessageContainingAll("/registry/a", "/registry/b", "tryLock"));
+
+            // The same for lockInterruptibly, which also leaves the patient transaction well past the limit.
+            assertThatExceptionOfType(CannotAcquireLockException.class)
+                    .isThrownBy(() -> transactions.executeWithoutResult(status -> {
+                        lockAndUnlock(locks.obtain("a"));
+                        ThrowingSupplier.of(() -> {
+                                    locks.obtain("busy").lockInterruptibly();
+                                    return true;
+                                })
+                                .get();
+                    }));
+            busy.unlock();
+            patient.get(60, TimeUnit.SECONDS);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private static void lockAndUnlock(Lock lock) {
+        lock.lock();
+        lock.unlock();
     }
 
     /** A mutex acquired inside a transaction would be released before the commit, so acquiring it must fail. */

@@ -36,9 +36,12 @@ import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 
 /** An application with one account, which it changes with JDBC or JPA in each kind of annotated method. */
 @Configuration(proxyBeanMethods = false)
@@ -62,6 +65,7 @@ class Bank {
                 .properties(
                         "baton.connect-string=" + server.connectString(),
                         "baton.scope=" + UUID.randomUUID(),
+                        "baton.fence.transaction-managers=transactions,reports",
                         "baton.startup=wait",
                         "baton.startup-timeout=60s",
                         "baton.election.first-result-timeout=60s")
@@ -97,6 +101,33 @@ class Bank {
     JdbcTransactionManager reports() {
         return new JdbcTransactionManager(
                 new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1"));
+    }
+
+    @Bean
+    BrokerTransactions broker() {
+        return new BrokerTransactions();
+    }
+
+    /** Like the managers for Kafka, JMS and RabbitMQ, it has no synchronization, and suspends that of its caller. */
+    @SuppressWarnings("serial")
+    static final class BrokerTransactions extends AbstractPlatformTransactionManager {
+        BrokerTransactions() {
+            setTransactionSynchronization(SYNCHRONIZATION_NEVER);
+        }
+
+        @Override
+        protected Object doGetTransaction() {
+            return new Object();
+        }
+
+        @Override
+        protected void doBegin(Object transaction, TransactionDefinition definition) {}
+
+        @Override
+        protected void doCommit(DefaultTransactionStatus status) {}
+
+        @Override
+        protected void doRollback(DefaultTransactionStatus status) {}
     }
 
     @Bean

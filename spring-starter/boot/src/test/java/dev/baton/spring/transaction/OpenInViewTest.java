@@ -30,6 +30,22 @@ class OpenInViewTest {
     }
 
     @Test
+    void falseComesTooLateAfterAnAotBuild() {
+        ApplicationContextRunner locked = web.withBean(Locked.class);
+        // Switch only after the configuration classes have been read, as the generated code would have it.
+        ApplicationContextRunner built = locked.withInitializer(context ->
+                        context.addBeanFactoryPostProcessor(beans -> System.setProperty("spring.aot.enabled", "true")))
+                .withSystemProperties("spring.aot.enabled=false");
+        built.withPropertyValues("spring.jpa.open-in-view=false")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("AOT"));
+        built.withPropertyValues("spring.jpa.open-in-view=true")
+                .run(context -> assertThat(context).hasNotFailed());
+        // Without AOT, an interceptor of that name is the application's own choice.
+        locked.withPropertyValues("spring.jpa.open-in-view=false")
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
     void anApplicationWithoutALockedMethodStarts() {
         web.run(context -> assertThat(context).hasNotFailed());
     }

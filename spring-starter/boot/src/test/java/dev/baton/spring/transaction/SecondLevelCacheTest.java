@@ -9,6 +9,7 @@ import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.lock.BatonLockRegistry;
 import dev.baton.spring.queue.QueueTemplate;
 import dev.baton.testing.EmbeddedBaton;
+import jakarta.persistence.CacheRetrieveMode;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.nio.file.Path;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -76,7 +78,10 @@ class SecondLevelCacheTest {
                 "@LeaderOnly", it -> it.teller.asLeader(it.store::deposit),
                 "a registry lock around a transaction", it -> it.withRegistryLock(it::deposit),
                 "a registry lock in a transaction",
-                        it -> it.transactions.executeWithoutResult(status -> it.withRegistryLock(it.store::deposit)));
+                        it -> it.transactions.executeWithoutResult(status -> it.withRegistryLock(it.store::deposit)),
+                "a registry lock in a messaging transaction",
+                        it -> it.transactions.executeWithoutResult(status ->
+                                it.broker.executeWithoutResult(inner -> it.withRegistryLock(it.store::deposit))));
         holders.forEach((name, deposit) -> {
             int before = one.store.committedBalance();
             List.of(one, other, one, other).forEach(deposit);
@@ -85,6 +90,15 @@ class SecondLevelCacheTest {
 
         int cached = one.balance();
         assertThat(cached).as("without a lock").isLessThan(one.store.committedBalance());
+
+        one.teller.locked(() -> assertThat(SharedEntityManagerCreator.createSharedEntityManager(one.store.entities())
+                        .find(
+                                Bank.Account.class,
+                                1,
+                                Map.of("jakarta.persistence.cache.retrieveMode", CacheRetrieveMode.USE))
+                        .balance)
+                .as("with the hint from the guide")
+                .isEqualTo(cached));
 
         WorkQueue<byte[]> queue = one.context.getBean(QueueTemplate.class).queue("cache");
         queue.put(new byte[0]);
@@ -130,12 +144,14 @@ class SecondLevelCacheTest {
         final Bank.Teller teller;
         final Bank.Store store;
         final TransactionTemplate transactions;
+        final TransactionTemplate broker;
 
         Instance(ApplicationContext context) {
             this.context = context;
             this.teller = context.getBean(Bank.Teller.class);
             this.store = context.getBean(Bank.Store.class);
             this.transactions = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            this.broker = new TransactionTemplate(context.getBean(Bank.BrokerTransactions.class));
         }
 
         void deposit() {

@@ -1,5 +1,6 @@
 package dev.baton.spring.transaction;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -9,18 +10,25 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.Mutex;
+import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.lock.BatonLockRegistry;
+import dev.baton.spring.lock.FencedRegistryLock;
 import dev.baton.spring.queue.QueueTemplate;
+import dev.baton.spring.shedlock.BatonLockProvider;
 import dev.baton.testing.EmbeddedBaton;
 import jakarta.persistence.EntityManagerFactory;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
+import net.javacrumbs.shedlock.core.LockConfiguration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -35,7 +44,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Checks the table of {@link TransactionState}: each kind of call, in each way of getting into each state. */
+/** Checks the table of {@link CallKind}: each kind of call, in each way of getting into each state. */
 @Timeout(300)
 class TransactionStateTest {
     /** "Runs" means that the work has committed when the lock is released. "Fence" is refused only with the fence. */
@@ -78,10 +87,17 @@ class TransactionStateTest {
         OUTSIDE(TransactionState.NONE),
         SUSPENDED(TransactionState.NONE),
         SUSPENDED_IN_LISTENER(TransactionState.NONE),
+        BROKER(TransactionState.NONE),
         READ_WRITE(TransactionState.OPEN),
+        READ_WRITE_IN_BROKER(TransactionState.OPEN),
+        BROKER_IN_READ_WRITE(TransactionState.OPEN),
+        SERVICE_IN_BROKER_IN_READ_WRITE(TransactionState.OPEN),
+        READ_ONLY_SERVICE_IN_BROKER_IN_READ_WRITE(TransactionState.OPEN),
         BEFORE_COMMIT(TransactionState.OPEN),
         NEW_TRANSACTION_IN_LISTENER(TransactionState.OPEN),
         READ_ONLY(TransactionState.READ_ONLY),
+        BROKER_IN_READ_ONLY(TransactionState.READ_ONLY),
+        BROKER_IN_LISTENER(TransactionState.ENDED),
         AFTER_COMMIT(TransactionState.ENDED),
         LISTENER(TransactionState.ENDED),
         LISTENER_AFTER_ROLLBACK(TransactionState.ENDED),
@@ -105,7 +121,7 @@ class TransactionStateTest {
     private ConfigurableApplicationContext context;
     private Bank.Teller teller;
     private Bank.Store store;
-    private Lock registryLock;
+    private FencedRegistryLock registryLock;
 
     @BeforeAll
     static void start() {
@@ -175,7 +191,7 @@ class TransactionStateTest {
                     .as(name)
                     .containsPattern(
                             switch (place.state) {
-                                case ENDED -> "@Async.*REQUIRES_NEW";
+                                case ENDED -> "@Async.*REQUIRES_NEW.*NOT_SUPPORTED";
                                 case READ_ONLY -> "would join a read-only transaction";
                                 default -> "begins? the transaction";
                             });
@@ -235,7 +251,15 @@ class TransactionStateTest {
             case OUTSIDE -> work.run();
             case SUSPENDED -> joined(() -> with(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, work));
             case SUSPENDED_IN_LISTENER -> inListener(() -> with(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, work));
+            case BROKER -> inBroker(work);
             case READ_WRITE -> joined(work);
+            case READ_WRITE_IN_BROKER -> inBroker(() -> joined(work));
+            case BROKER_IN_READ_WRITE -> joined(() -> inBroker(work));
+            case SERVICE_IN_BROKER_IN_READ_WRITE -> joined(() -> inBroker(() -> joined(work)));
+            case READ_ONLY_SERVICE_IN_BROKER_IN_READ_WRITE ->
+                joined(() -> inBroker(() -> readOnly("transactions", work)));
+            case BROKER_IN_READ_ONLY -> readOnly("transactions", () -> inBroker(work));
+            case BROKER_IN_LISTENER -> inListener(() -> inBroker(work));
             case BEFORE_COMMIT ->
                 joined(() -> register(new TransactionSynchronization() {
                     @Override
@@ -316,6 +340,90 @@ class TransactionStateTest {
             afterCompletion(registryLock::unlock);
         });
         assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(registryLock::unlock);
+    }
+
+    /** Runs work in a transaction that began in the current one, and that ends before it. */
+    private Consumer<Runnable> inside(String inner) {
+        return switch (inner) {
+            case "broker" -> this::inBroker;
+            case "service in broker" -> work -> inBroker(() -> joined(work));
+            default -> work -> template(inner).executeWithoutResult(status -> work.run());
+        };
+    }
+
+    @ParameterizedTest
+    @CsvSource({"broker,false", "broker,true", "service in broker,false", "service in broker,true"})
+    void aPutInAMessagingTransactionFollowsTheDatabaseAroundIt(String inner, boolean outbox) throws Exception {
+        start("jdbc", "baton.outbox.enabled=" + outbox);
+        QueueTemplate queues = context.getBean(QueueTemplate.class);
+        template("transactions").executeWithoutResult(status -> {
+            inside(inner).accept(() -> queues.putAfterCommit(queue, "rolled back"));
+            status.setRollbackOnly();
+        });
+        joined(() -> {
+            queues.putAfterCommit(queue, "before");
+            inside(inner).accept(() -> queues.putAfterCommit(queue, "inside"));
+            queues.putAfterCommit(queue, "after");
+            assertThat(queues.queue(queue).size()).isZero();
+        });
+        for (String expected : List.of("before", "inside", "after")) {
+            try (WorkItem<byte[]> item = queues.queue(queue).take(Duration.ofSeconds(60))) {
+                assertThat(item.value()).asString(UTF_8).isEqualTo(expected);
+                item.ack();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"broker", "service in broker", "reports"})
+    void aReleaseWaitsForEachTransactionThatTheHolderCouldJoin(String inner) {
+        start("jdbc");
+        BatonClient client = context.getBean(BatonClient.class);
+        BatonLockProvider provider = new BatonLockProvider(client, "/shedlock");
+        LockConfiguration task = new LockConfiguration(Instant.now(), "task", Duration.ofDays(1), Duration.ZERO);
+        List<String> locks = List.of("/registry/account", "/shedlock/task");
+        joined(() -> {
+            inside(inner).accept(() -> {
+                withRegistryLock(store::deposit);
+                provider.lock(task).orElseThrow().unlock();
+                provider.lock(task).orElseThrow().unlock();
+            });
+            assertThat(locks).allMatch(path -> isLocked(client, path));
+        });
+        await().atMost(Duration.ofSeconds(60)).until(() -> locks.stream().noneMatch(path -> isLocked(client, path)));
+    }
+
+    private static boolean isLocked(BatonClient client, String path) {
+        client.sync("/"); // a release would have reached the server by now
+        return client.exists(path).filter(stat -> stat.numChildren() > 0).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"broker", "service in broker", "reports"})
+    void aLostRegistryLockPreventsTheOuterCommit(String inner) {
+        start("jdbc");
+        int before = store.committedBalance();
+        assertThatExceptionOfType(ConcurrentModificationException.class)
+                .isThrownBy(() -> joined(() -> {
+                    inside(inner).accept(() -> withRegistryLock(store::deposit));
+                    server.expireSession(context.getBean(BatonClient.class).sessionId());
+                    registryLock.handle().lost().toCompletableFuture().join();
+                }));
+        assertThat(store.committedBalance()).isEqualTo(before);
+    }
+
+    @Test
+    void suspendingAnotherManagersTransactionDoesNotHideTheOuterOne() {
+        start("jdbc");
+        TransactionTemplate suspending = template("reports");
+        suspending.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+        joined(() -> inside("reports")
+                .accept(() -> suspending.executeWithoutResult(
+                        status -> assertThatIllegalStateException().isThrownBy(() -> teller.locked(store::deposit)))));
+    }
+
+    private void inBroker(Runnable work) {
+        template("broker").executeWithoutResult(status -> work.run());
     }
 
     private void inListener(Runnable work) {

@@ -1,0 +1,126 @@
+package dev.baton.spring.transaction;
+
+import static dev.baton.spring.transaction.CallKind.Decision.DEFER;
+import static dev.baton.spring.transaction.CallKind.Decision.REFUSE;
+import static dev.baton.spring.transaction.CallKind.Decision.RUN;
+
+/**
+ * The table of what each kind of call does in a transaction. A row gives the decisions for an {@linkplain
+ * TransactionState#OPEN open}, a {@linkplain TransactionState#READ_ONLY read-only} and an {@linkplain
+ * TransactionState#ENDED ended} transaction, in this order. Without a transaction, every call runs.
+ */
+public enum CallKind {
+    /** A read-write {@code @Transactional} method that takes part in its caller's transaction, under any lease. */
+    JOIN(RUN, REFUSE, REFUSE),
+
+    /** {@code @ClusterLock} or a direct call of a job, unless the caller already holds the lock. */
+    CLUSTER_LOCK(REFUSE, RUN, REFUSE),
+
+    /** The same for a reactive method. It runs on another thread, where it cannot join an ended transaction. */
+    REACTIVE_LOCK(REFUSE, RUN, RUN),
+
+    /** A blocking acquisition of a {@code Mutex} or another lock of the recipes. */
+    MUTEX(REFUSE, RUN, REFUSE),
+
+    /**
+     * A {@code LockRegistry} lock that the thread does not hold yet. Its release cannot wait for an ended transaction,
+     * because Spring has no callback after it has reset the connection. ShedLock always acquires, as its other providers do.
+     */
+    REGISTRY_LOCK(RUN, RUN, REFUSE),
+
+    /** The release of a {@code LockRegistry} lock or of ShedLock's; see {@link DeferredRelease}. */
+    RELEASE(DEFER, DEFER, RUN),
+
+    /** {@code @LeaderOnly}, if the fence is on and the transaction began outside the leadership. */
+    UNFENCED_LEADER(REFUSE, RUN, RUN),
+
+    /** {@code putAfterCommit}. After the end, it waits only for a method that has joined the transaction. */
+    PUT(DEFER, DEFER, DEFER),
+
+    /** The same with the outbox. A read-only transaction cannot write the row, and has nothing to be atomic with. */
+    OUTBOX_PUT(RUN, DEFER, RUN),
+
+    /** The same, if the innermost transaction is not on the outbox's database. */
+    OUTBOX_PUT_ELSEWHERE(REFUSE, REFUSE, RUN);
+
+    enum Decision {
+        RUN,
+        DEFER,
+        REFUSE
+    }
+
+    private final Decision ifOpen;
+    private final Decision ifReadOnly;
+    private final Decision ifEnded;
+
+    CallKind(Decision ifOpen, Decision ifReadOnly, Decision ifEnded) {
+        this.ifOpen = ifOpen;
+        this.ifReadOnly = ifReadOnly;
+        this.ifEnded = ifEnded;
+    }
+
+    private Decision decide(TransactionState state) {
+        return switch (state) {
+            case NONE -> RUN;
+            case OPEN -> ifOpen;
+            case READ_ONLY -> ifReadOnly;
+            case ENDED -> ifEnded;
+        };
+    }
+
+    /** Returns whether the call must wait for the end of the transaction. */
+    public boolean isDeferredIn(TransactionState state) {
+        return decide(state) == DEFER;
+    }
+
+    /**
+     * Throws an {@link IllegalStateException} with the remedy if the call is refused.
+     *
+     * @param subject the start of the message, which ends in the subject of a sentence: a method, a lock or an item
+     */
+    public void check(TransactionState state, String subject) {
+        if (decide(state) == REFUSE) {
+            throw new IllegalStateException(subject + " " + reason(state));
+        }
+    }
+
+    private String reason(TransactionState state) {
+        if (state == TransactionState.ENDED) {
+            return "is used while a transaction that has ended is still bound to the thread, as in a"
+                    + " @TransactionalEventListener. An update that joins it commits too late or never. Make the"
+                    + " listener @Async, and add @EnableAsync. A method with REQUIRES_NEW works too, but each caller"
+                    + " keeps a connection while it waits, which can exhaust the pool. If the lock does not guard that"
+                    + " transaction's data, or if the executor can run the listener on the caller's thread, use"
+                    + " @Transactional(propagation = NOT_SUPPORTED).";
+        }
+        return switch (this) {
+            case JOIN ->
+                "is a read-write method, but would join a read-only transaction, which can lose its updates. Call it"
+                        + " outside that transaction, or declare it with @Transactional(readOnly = true) if it only"
+                        + " reads, or else with REQUIRES_NEW.";
+            case CLUSTER_LOCK, REACTIVE_LOCK ->
+                "is called in a transaction, which would commit after the lock is released. Call it outside the"
+                        + " transaction, or put @ClusterLock on the method that begins the transaction. If that method"
+                        + " needs several locks, list them: keys = {\"#from\", \"#to\"}. The keys share one name, and"
+                        + " exclude only methods with the same name and key. To lock two kinds of thing, give all their"
+                        + " methods one name, and prefix each key, as in \"'event-' + #id\"."
+                        + (this == CLUSTER_LOCK
+                                ? " If the lock does not guard the transaction's data, add"
+                                        + " @Transactional(propagation = NOT_SUPPORTED) to the locked method."
+                                : "");
+            case MUTEX ->
+                "would be released before the current transaction commits, and its next holder would not see the"
+                        + " changes. Acquire the lock first, and begin the transaction while holding it. Alternatively,"
+                        + " use a LockRegistry lock, which is released only after the transaction completes. If the lock"
+                        + " does not guard the transaction's data, acquire it in a method with"
+                        + " @Transactional(propagation = NOT_SUPPORTED).";
+            case UNFENCED_LEADER ->
+                "is called in a transaction that began without the fence of its leadership. Put @LeaderOnly on the"
+                        + " method that begins the transaction, or call this method outside the transaction.";
+            case OUTBOX_PUT_ELSEWHERE ->
+                "cannot be put after the commit, because this transaction is not on the outbox's database. Use the"
+                        + " transaction manager bean of that database, or set baton.outbox.transaction-manager.";
+            default -> throw new AssertionError(this);
+        };
+    }
+}
