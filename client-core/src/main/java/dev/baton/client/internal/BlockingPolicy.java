@@ -12,6 +12,7 @@ public final class BlockingPolicy {
     private final BooleanSupplier onEventLoop;
     private final BooleanSupplier onCallbackThread;
     private final HolderCallbacks holders;
+    private final BlockedWaits waits = new BlockedWaits();
 
     public BlockingPolicy(BooleanSupplier onEventLoop, BooleanSupplier onCallbackThread, HolderCallbacks holders) {
         this.onEventLoop = onEventLoop;
@@ -21,6 +22,10 @@ public final class BlockingPolicy {
 
     public HolderCallbacks holders() {
         return holders;
+    }
+
+    public BlockedWaits waits() {
+        return waits;
     }
 
     /** Returns whether the caller is the event loop or a callback, and so must not wait for the client's callbacks. */

@@ -19,11 +19,18 @@ import java.util.function.Consumer;
 public interface ClientAccess<C, O> {
     /** The superclass of the client. Its method is protected, so only this package can call it. */
     abstract class Source<C, O> {
+        /** Null in a mock, for which no constructor runs. */
+        private final Object constructed = this;
+
         protected abstract ClientAccess<C, O> access();
     }
 
     static <C, O> ClientAccess<C, O> to(Source<C, O> client) {
         return client.access();
+    }
+
+    static boolean isMock(Source<?, ?> client) {
+        return client.constructed == null;
     }
 
     SessionDriver driver();

@@ -5,6 +5,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.ServerAddress;
 import dev.baton.client.error.Applied;
+import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.OverloadedException;
@@ -111,6 +112,11 @@ public final class RecipeContext {
                 nested ? driver::execute : driver::runCallback,
                 access.blocking(),
                 nested);
+    }
+
+    /** Returns whether a client is a test's mock, and so has no context. It does not interact with the mock. */
+    public static boolean isMock(BatonClient client) {
+        return ClientAccess.isMock(client);
     }
 
     /**
@@ -468,11 +474,24 @@ public final class RecipeContext {
         return awaitUnlessInterrupted(call);
     }
 
-    private static <T> T awaitUnlessInterrupted(Supplier<CompletableFuture<T>> call) throws InterruptedException {
+    private <T> T awaitUnlessInterrupted(Supplier<CompletableFuture<T>> call) throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        return Futures.await(call.get());
+        return blocking.waits().await(call.get());
+    }
+
+    /**
+     * Limits each current and future {@linkplain #await(Supplier) wait} with this client, because the application is shutting down.
+     * A wait that lasts longer from now on fails as it would if the client were closed. Holders keep their locks.
+     */
+    public void limitWaits(Duration limit) {
+        blocking.waits()
+                .limit(call -> onTimeout(
+                        call,
+                        limit,
+                        () -> call.completeExceptionally(
+                                new ClientClosedException(errorContext("wait during shutdown", null), Applied.NO))));
     }
 
     /**

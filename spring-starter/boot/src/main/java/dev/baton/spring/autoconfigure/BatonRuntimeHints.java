@@ -16,7 +16,6 @@ final class BatonRuntimeHints implements RuntimeHintsRegistrar {
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             "org.springframework.test.context.transaction.TestTransaction",
             "jakarta.persistence.EntityManager",
-            "org.quartz.Scheduler",
             "reactor.core.publisher.Flux",
             "kotlinx.coroutines.reactor.MonoKt");
 

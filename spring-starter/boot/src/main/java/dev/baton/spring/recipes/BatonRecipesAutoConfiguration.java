@@ -11,7 +11,7 @@ import org.springframework.context.annotation.Bean;
 
 /**
  * Starts each {@code LeaderLatch} bean when the application is ready. Closes latch, job, queue consumer, registration
- * and group member beans before the application's thread pools shut down, and the client after them. Keeps the JVM alive while
+ * and group member beans before the application's thread pools shut down, and the client after all other beans. Keeps the JVM alive while
  * the application has jobs or queue consumers.
  */
 @AutoConfiguration(after = BatonAutoConfiguration.class)

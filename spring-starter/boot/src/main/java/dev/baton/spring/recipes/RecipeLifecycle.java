@@ -136,7 +136,11 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
     public void setApplicationContext(ApplicationContext applicationContext) {
         context = applicationContext;
         ready = !applicationContext.containsLocalBean(OF_SPRING_APPLICATION);
-        stopTimeout = Binder.get(applicationContext.getEnvironment())
+        stopTimeout = stopTimeoutOf(applicationContext);
+    }
+
+    static Duration stopTimeoutOf(ApplicationContext application) {
+        return Binder.get(application.getEnvironment())
                 .bind(STOP_TIMEOUT, Duration.class)
                 .orElseGet(() -> STOP_TIMEOUT_DEFAULT);
     }

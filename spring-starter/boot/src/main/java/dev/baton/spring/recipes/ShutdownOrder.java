@@ -1,34 +1,67 @@
 package dev.baton.spring.recipes;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.internal.recipe.RecipeContext;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextClosedEvent;
-import org.springframework.scheduling.TaskScheduler;
 import org.springframework.util.ClassUtils;
 
 /**
- * Makes Spring close the clients after the thread pools and schedulers. One that waits for its tasks does so when it is
- * destroyed, and those tasks may hold locks.
+ * Makes Spring close the clients after the other beans. A thread pool, a scheduler or a service may wait for its tasks
+ * when it is destroyed, and those tasks may hold locks.
  *
- * <p>The dependencies are declared only at shutdown. Before, Spring would destroy the pools whenever it fails to create a
- * lazy client.
+ * <p>The dependencies are declared only at shutdown, when all beans are known. Earlier, they would also make Spring
+ * destroy the application if it fails to create a lazy client.
  */
 record ShutdownOrder(ConfigurableListableBeanFactory beans) implements ApplicationListener<ContextClosedEvent> {
-    private static final String QUARTZ = "org.quartz.Scheduler";
+    private static final String CONTAINER = "org.testcontainers.lifecycle.Startable";
 
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
-        List<Class<?>> workers = new ArrayList<>(List.of(Executor.class, TaskScheduler.class));
-        if (ClassUtils.isPresent(QUARTZ, beans.getBeanClassLoader())) {
-            workers.add(ClassUtils.resolveClassName(QUARTZ, beans.getBeanClassLoader()));
+        if (event.getApplicationContext().getAutowireCapableBeanFactory() != beans) {
+            return; // a child context
         }
-        for (String client : singletonsOf(BatonClient.class)) {
-            workers.forEach(type -> singletonsOf(type).forEach(worker -> beans.registerDependentBean(client, worker)));
+        // The extra second lets a task acquire a free lock even if the timeout is zero.
+        Duration waitLimit =
+                RecipeLifecycle.stopTimeoutOf(event.getApplicationContext()).plusSeconds(1);
+        List<String> outliving = clientsAndTheirServers();
+        String[] singletons = beans.getSingletonNames();
+        for (String name : singletonsOf(BatonClient.class)) {
+            // Newest first, which is Spring's own order, so that nothing moves except the client.
+            for (int i = singletons.length - 1; i >= 0; i--) {
+                if (!outliving.contains(singletons[i])) {
+                    beans.registerDependentBean(name, singletons[i]);
+                }
+            }
+            // Closing no longer ends the wait of a task for a lock, and some beans wait for their tasks without a
+            // limit.
+            if (beans.getSingleton(name) instanceof BatonClient client && !RecipeContext.isMock(client)) {
+                RecipeContext.of(client).limitWaits(waitLimit);
+            }
         }
+    }
+
+    /** Returns the clients and what they may need for closing: their dependencies, and any test container. */
+    private List<String> clientsAndTheirServers() {
+        List<String> found = new ArrayList<>(singletonsOf(BatonClient.class));
+        if (ClassUtils.isPresent(CONTAINER, beans.getBeanClassLoader())) {
+            found.addAll(singletonsOf(ClassUtils.resolveClassName(CONTAINER, beans.getBeanClassLoader())));
+        }
+        // A client needs no pool, but depends on one if the configuration class that declares it does.
+        List<String> pools = singletonsOf(Executor.class);
+        for (int i = 0; i < found.size(); i++) {
+            for (String dependency : beans.getDependenciesForBean(found.get(i))) {
+                if (!found.contains(dependency) && !pools.contains(dependency)) {
+                    found.add(dependency);
+                }
+            }
+        }
+        return found;
     }
 
     private List<String> singletonsOf(Class<?> type) {

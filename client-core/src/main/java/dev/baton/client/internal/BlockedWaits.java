@@ -1,0 +1,30 @@
+package dev.baton.client.internal;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** The calls for which threads are blocked until other clients act, such as lock acquisitions. Thread-safe. */
+public final class BlockedWaits {
+    private final Set<CompletableFuture<?>> calls = ConcurrentHashMap.newKeySet();
+    private volatile Consumer<CompletableFuture<?>> limit = call -> {};
+
+    /** Blocks like {@link Futures#await}. */
+    public <T> T await(CompletableFuture<T> call) throws InterruptedException {
+        CompletableFuture<T> source = CallbackFuture.awaited(call);
+        calls.add(source);
+        try {
+            limit.accept(source);
+            return Futures.await(source);
+        } finally {
+            calls.remove(source);
+        }
+    }
+
+    /** Passes each current and future call to a function that ends it in time. It may get a call twice. */
+    public void limit(Consumer<CompletableFuture<?>> newLimit) {
+        limit = newLimit;
+        calls.forEach(newLimit);
+    }
+}
