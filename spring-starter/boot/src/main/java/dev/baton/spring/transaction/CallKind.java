@@ -88,10 +88,10 @@ public enum CallKind {
         if (state == TransactionState.ENDED) {
             return "is used while a transaction that has ended is still bound to the thread, as in a"
                     + " @TransactionalEventListener. An update that joins it commits too late or never. Make the"
-                    + " listener @Async, and add @EnableAsync. A method with REQUIRES_NEW works too, but each caller"
-                    + " keeps a connection while it waits, which can exhaust the pool. If the lock does not guard that"
-                    + " transaction's data, or if the executor can run the listener on the caller's thread, use"
-                    + " @Transactional(propagation = NOT_SUPPORTED).";
+                    + " listener @Async, and add @EnableAsync. A method with REQUIRES_NEW works too, and so does"
+                    + " @Transactional(propagation = NOT_SUPPORTED) for that transaction's manager, if the lock does not"
+                    + " guard its data. With either, each caller keeps a connection while it waits, which can exhaust"
+                    + " the pool.";
         }
         return switch (this) {
             case JOIN ->

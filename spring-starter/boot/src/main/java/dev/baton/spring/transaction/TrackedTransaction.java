@@ -13,6 +13,7 @@ import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -121,12 +122,15 @@ public final class TrackedTransaction implements TransactionSynchronization {
         return bound.isEmpty() || bound.get(0).enclosesUntracked() ? null : bound.get(0);
     }
 
-    /** Returns whether another transaction has replaced this one's callbacks without telling our listener. */
+    /**
+     * Returns whether Spring's callbacks belong to an inner transaction that {@link #bound} misses, such as one of JTA. In a
+     * messaging transaction, they belong at most to a method that has joined this one.
+     */
     private boolean enclosesUntracked() {
         return !ended
                 && callbacksSuspended
                 && TransactionSynchronizationManager.isActualTransactionActive()
-                && all().get(0) == this;
+                && all().get(0).status.isNewSynchronization();
     }
 
     /**
@@ -148,6 +152,14 @@ public final class TrackedTransaction implements TransactionSynchronization {
                 .map(TrackedTransaction::state)
                 .findFirst()
                 .orElse(TransactionState.NONE);
+    }
+
+    /** Returns whether a manager, selected as for {@link #stateOf}, is one for messaging. */
+    static boolean isMessaging(@Nullable String qualifier, Class<?> type) {
+        TrackedTransaction innermost = innermost();
+        return innermost != null
+                && innermost.findManager(qualifier, type) instanceof AbstractPlatformTransactionManager manager
+                && manager.getTransactionSynchronization() == AbstractPlatformTransactionManager.SYNCHRONIZATION_NEVER;
     }
 
     private @Nullable TransactionManager findManager(@Nullable String qualifier, Class<?> type) {

@@ -82,7 +82,7 @@ public final class TransactionGuard implements BeanPostProcessor, PriorityOrdere
 
     /** Returns whether the bean is a transaction manager that had no listener yet. */
     private boolean guard(ConfigurableBeanFactory owner, String name, @Nullable Object bean) {
-        if (bean instanceof BatonClient client && client.state() != null) { // the state of a mock is null
+        if (bean instanceof BatonClient client && !RecipeContext.isMock(client)) {
             RecipeContext.of(client)
                     .setLockCheck(path -> CallKind.MUTEX.check(TransactionState.outsideTests(), "the lock " + path));
         }

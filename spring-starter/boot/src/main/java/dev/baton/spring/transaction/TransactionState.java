@@ -68,7 +68,10 @@ public enum TransactionState {
             return current;
         }
         if (attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW) {
-            return NONE;
+            // A new messaging transaction leaves the method's statements in the caller's database transaction.
+            return current == OPEN && TrackedTransaction.isMessaging(attribute.getQualifier(), call.type())
+                    ? OPEN
+                    : NONE;
         }
         // With several managers, the method may begin its own transaction, or join one further out.
         TransactionState own = TrackedTransaction.stateOf(attribute.getQualifier(), call.type(), current);

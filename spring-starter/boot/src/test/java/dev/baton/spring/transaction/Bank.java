@@ -108,6 +108,14 @@ class Bank {
         return new BrokerTransactions();
     }
 
+    /** Like the manager for JTA, it has synchronization, but binds no resource to the thread. */
+    @Bean
+    BrokerTransactions global() {
+        BrokerTransactions manager = new BrokerTransactions();
+        manager.setTransactionSynchronization(AbstractPlatformTransactionManager.SYNCHRONIZATION_ALWAYS);
+        return manager;
+    }
+
     /** Like the managers for Kafka, JMS and RabbitMQ, it has no synchronization, and suspends that of its caller. */
     @SuppressWarnings("serial")
     static final class BrokerTransactions extends AbstractPlatformTransactionManager {
@@ -210,6 +218,12 @@ class Bank {
         @ClusterLock(name = "account", timeout = "60s")
         @Transactional("reports")
         public void lockedInReports(Runnable work) {
+            work.run();
+        }
+
+        @ClusterLock(name = "account", timeout = "60s")
+        @Transactional(transactionManager = "broker", propagation = Propagation.REQUIRES_NEW)
+        public void lockedInBroker(Runnable work) {
             work.run();
         }
 

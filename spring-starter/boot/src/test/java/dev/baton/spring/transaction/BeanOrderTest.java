@@ -40,6 +40,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.objenesis.SpringObjenesis;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.TransactionManagementConfigurer;
@@ -178,6 +179,16 @@ class BeanOrderTest {
                 .run(context -> assertThat(context.getBeanFactory().containsSingleton("lazy"))
                         .isFalse());
         assertThat(output).doesNotContain(WARNING);
+    }
+
+    /** A test may verify that nothing has called its mock. Like a mock, this client has no fields, so any call fails. */
+    @Test
+    void aMockClientIsLeftAlone() {
+        BatonClient mock = new SpringObjenesis().newInstance(BatonClient.class);
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(BatonLockAutoConfiguration.class))
+                .withInitializer(context -> context.getBeanFactory().registerSingleton("mock", mock))
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test

@@ -151,7 +151,7 @@ class SecondLevelCacheTest {
             this.teller = context.getBean(Bank.Teller.class);
             this.store = context.getBean(Bank.Store.class);
             this.transactions = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
-            this.broker = new TransactionTemplate(context.getBean(Bank.BrokerTransactions.class));
+            this.broker = new TransactionTemplate(context.getBean("broker", PlatformTransactionManager.class));
         }
 
         void deposit() {

@@ -56,6 +56,7 @@ class TransactionStateTest {
             LOCKED_IN_NEW_TRANSACTION  runs  runs     runs       runs
             LOCKED_AND_SUSPENDING      runs  runs     runs       runs
             LOCKED_IN_OTHER_MANAGER    runs  refused  runs       refused
+            LOCKED_IN_BROKER           runs  refused  runs       runs
             NESTED                     runs  runs     refused    refused
             NESTED_READ_ONLY           runs  runs     runs       runs
             MUTEX                      runs  refused  runs       refused
@@ -73,6 +74,7 @@ class TransactionStateTest {
         LOCKED_IN_NEW_TRANSACTION,
         LOCKED_AND_SUSPENDING,
         LOCKED_IN_OTHER_MANAGER,
+        LOCKED_IN_BROKER,
         NESTED,
         NESTED_READ_ONLY,
         MUTEX,
@@ -224,6 +226,7 @@ class TransactionStateTest {
             case LOCKED_IN_NEW_TRANSACTION -> teller.lockedInNewTransaction(store::deposit);
             case LOCKED_AND_SUSPENDING -> teller.lockedAndSuspending(() -> joined(store::deposit));
             case LOCKED_IN_OTHER_MANAGER -> teller.lockedInReports(() -> {});
+            case LOCKED_IN_BROKER -> teller.lockedInBroker(() -> {});
             case MUTEX -> {
                 Lock mutex =
                         Mutex.on(context.getBean(BatonClient.class), "/mutex").asJavaLock();
@@ -410,6 +413,18 @@ class TransactionStateTest {
                     registryLock.handle().lost().toCompletableFuture().join();
                 }));
         assertThat(store.committedBalance()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"reports", "global"})
+    void aPutRollsBackWithAnInnerTransactionOfAnotherManager(String inner) {
+        start("jdbc");
+        QueueTemplate queues = context.getBean(QueueTemplate.class);
+        joined(() -> template(inner).executeWithoutResult(status -> {
+            queues.putAfterCommit(queue, "rolled back");
+            status.setRollbackOnly();
+        }));
+        assertThat(queues.queue(queue).size()).isZero();
     }
 
     @Test
