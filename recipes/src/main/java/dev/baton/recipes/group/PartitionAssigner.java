@@ -8,6 +8,7 @@ import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.recipes.LockState;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
@@ -260,7 +261,13 @@ public final class PartitionAssigner implements AutoCloseable {
         claim.handle = handle;
         claim.partition = new Partition(partition, handle);
         post(() -> machine.granted(partition, ticket));
-        handle.lost().thenRun(() -> post(() -> machine.lost(partition, ticket)));
+        // A suspension counts as a loss. Work that has stopped because isHeld() turned false would otherwise never
+        // start again if the session survived.
+        var unused = handle.addListener(state -> {
+            if (state == LockState.SUSPENDED || state == LockState.LOST) {
+                post(() -> machine.lost(partition, ticket));
+            }
+        });
     }
 
     private void failed(String partition, int ticket, Throwable error) {

@@ -18,8 +18,8 @@ public interface PartitionListener {
      * is logged and the work counts as stopped.
      *
      * @param lost false if the partition is moving to another member, in which case this member holds it until the
-     *     returned stage completes; true if this member has lost the partition, and another may already be working on
-     *     it
+     *     returned stage completes; true if its session lease is running out or it has lost the partition, so
+     *     that another member may take over at any moment. If this member survives, it claims the partition again
      * @return a stage that completes, normally or exceptionally, when the work has stopped. Until then, this member
      *     neither releases the partition nor starts it again
      */

@@ -95,7 +95,7 @@ final class PartitionMachine {
         }
     }
 
-    /** Reports that the member has lost a claim. */
+    /** Reports that the member has lost a claim, or can no longer prove that it holds it. */
     void lost(String partition, int ticket) {
         if (isIn(State.WORKING, partition, ticket)) {
             entries.put(partition, new Entry(State.ENDING, ticket));

@@ -15,6 +15,7 @@ import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.recipes.HealthCheck;
+import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.ContentionSpec;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,6 +130,10 @@ final class ElectionDriver implements ElectionMachine.Commands {
 
     ListenerRegistration addListener(LeaderListener listener) {
         return events.add(callbacks, listener);
+    }
+
+    ListenerRegistration addListener(Consumer<Leadership> onElected, Consumer<EndReason> onEnded) {
+        return events.add(callbacks, onElected, onEnded);
     }
 
     Optional<Leadership> leadership() {
@@ -352,9 +358,25 @@ final class ElectionDriver implements ElectionMachine.Commands {
             elected.renounce(); // close() was called just before this leadership began, so end it here
         }
         events.elected(elected);
-        var unused = held.addListener(Runnable::run, state -> events.leaseChanged(elected, state));
+        var unused = held.addListener(Runnable::run, state -> {
+            if (events.leaseChanged(elected, state)) {
+                context.execute(() -> logLeaseChange(held, state)); // not here, where the znode's monitor is held
+            }
+        });
         layoutWatch = watchLayouts(elected);
         nextLeadership.complete(elected);
+    }
+
+    private void logLeaseChange(HeldNode held, LockState state) {
+        if (state == LockState.SUSPENDED) {
+            LOG.warn(
+                    "the leadership is suspended, because the session lease is running out path={} id={} token={}",
+                    path,
+                    options.id(),
+                    held.fencingToken());
+        } else {
+            LOG.info("the leadership has resumed path={} id={} token={}", path, options.id(), held.fencingToken());
+        }
     }
 
     @Override

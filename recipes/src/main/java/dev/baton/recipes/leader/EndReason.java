@@ -15,8 +15,8 @@ public enum EndReason {
     CLOSED,
     /**
      * The client could not prove that its session was alive for most of the session timeout. The latch stopped the
-     * leader's task before another client could become leader, {@linkplain dev.baton.recipes.DistributedLease except
-     * behind an observer master}.
+     * leader's task, or called the second of its two callbacks, before another client could become leader,
+     * {@linkplain dev.baton.recipes.DistributedLease except behind an observer master}.
      */
     LEASE_EXPIRING,
     /**

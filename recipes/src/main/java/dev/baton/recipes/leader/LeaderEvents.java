@@ -22,17 +22,56 @@ final class LeaderEvents {
         return listeners.add(thread, call -> call.accept(listener));
     }
 
+    /** Adds two callbacks that alternate: a resumption counts as an election, and a suspension as an end. */
+    ListenerRegistration add(Executor thread, Consumer<Leadership> onElected, Consumer<EndReason> onEnded) {
+        return add(thread, new LeaderListener() {
+            private boolean leading;
+
+            @Override
+            public void onElected(Leadership leadership) {
+                // A listener that is added during a suspension must not start while another process may lead.
+                if (!isSuspended(leadership)) {
+                    leading = true;
+                    onElected.accept(leadership);
+                }
+            }
+
+            @Override
+            public void onResumed(Leadership leadership) {
+                onElected(leadership);
+            }
+
+            @Override
+            public void onSuspended(Leadership leadership) {
+                onEnded(leadership, EndReason.LEASE_EXPIRING);
+            }
+
+            @Override
+            public void onEnded(Leadership leadership, EndReason reason) {
+                if (leading) {
+                    leading = false;
+                    onEnded.accept(reason);
+                }
+            }
+        });
+    }
+
+    private synchronized boolean isSuspended(Leadership leadership) {
+        return suspended && leadership == current;
+    }
+
     synchronized void elected(Leadership leadership) {
         current = leadership;
         suspended = false;
         listeners.publish(listener -> listener.onElected(leadership));
     }
 
-    /** Reports that a leadership was suspended or resumed, unless it has ended. */
-    synchronized void leaseChanged(Leadership leadership, LockState state) {
+    /** Reports that a leadership was suspended or resumed, unless it has ended. Returns whether it did. */
+    synchronized boolean leaseChanged(Leadership leadership, LockState state) {
         if (leadership != current) {
-            return;
+            return false;
         }
+        boolean wasSuspended = suspended;
         Consumer<LeaderListener> elected = listener -> listener.onElected(leadership);
         if (state == LockState.SUSPENDED) {
             suspended = true;
@@ -42,6 +81,7 @@ final class LeaderEvents {
             suspended = false;
             listeners.publish(listener -> listener.onResumed(leadership), elected);
         }
+        return suspended != wasSuspended;
     }
 
     synchronized void ended(Leadership leadership, EndReason reason) {

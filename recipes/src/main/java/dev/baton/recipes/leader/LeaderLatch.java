@@ -146,26 +146,22 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Adds callbacks for the start and the end of each leadership. If this process is already the leader, they receive
-     * the current leadership first. They must not block; see {@link LeaderListener}.
+     * Adds callbacks that start and stop the leader's work. They follow {@link #isLeader()} and strictly alternate,
+     * beginning with the first one, which is called immediately if this process is already the leader. They must not
+     * block; see {@link LeaderListener}.
      *
-     * @param onElected receives each leadership when it begins
-     * @param onEnded receives the reason when a leadership ends
+     * <p>A lost connection causes no call as long as the session lease lasts. When the lease is about to expire, and so
+     * before another process can be elected, the second callback receives {@link EndReason#LEASE_EXPIRING}. If the
+     * leadership then resumes, the first one receives the same {@link Leadership} again.
+     *
+     * @param onElected called when a leadership begins or resumes
+     * @param onEnded called when it is suspended or ends. The next leader does not wait for this call to return; for
+     *     that, use {@link #runWhileLeader(LeaderTask)}
      */
     public ListenerRegistration addListener(Consumer<Leadership> onElected, Consumer<EndReason> onEnded) {
         Objects.requireNonNull(onElected, "onElected");
         Objects.requireNonNull(onEnded, "onEnded");
-        return addListener(new LeaderListener() {
-            @Override
-            public void onElected(Leadership leadership) {
-                onElected.accept(leadership);
-            }
-
-            @Override
-            public void onEnded(Leadership leadership, EndReason reason) {
-                onEnded.accept(reason);
-            }
-        });
+        return driver.addListener(onElected, onEnded);
     }
 
     /** Returns whether this client can currently prove that it is the leader. Sends no request. */

@@ -50,6 +50,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     /** Whether a shutdown has stopped the handler. The item will be redelivered, so its work must not commit. */
     private volatile boolean stopped;
 
+    private volatile boolean reportedLapse;
+
     private volatile boolean acknowledged;
 
     /** The handler that is processing the item, if it runs transactions. */
@@ -175,7 +177,17 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     @Override
     public Duration remainingLease() {
-        return ended.get() || stopped ? Duration.ZERO : Duration.ofNanos(lease.remainingNanos());
+        if (ended.get() || stopped) {
+            return Duration.ZERO;
+        }
+        long nanos = lease.remainingNanos();
+        reportedLapse = nanos == 0;
+        return Duration.ofNanos(nanos);
+    }
+
+    /** Returns whether the application's latest check found that the session lease had run out. */
+    boolean hasReportedLapse() {
+        return reportedLapse;
     }
 
     /**

@@ -215,9 +215,13 @@ public final class WorkQueueConsumer implements AutoCloseable {
         if (ackCommitted != null && failure == null) {
             failure = new IllegalStateException("the item was acknowledged in a transaction that did not commit");
         }
-        if (cutShort && !item.hasEnded()) {
+        // A handler that returns after isHeld() was false has probably given up. If the session has survived, an
+        // acknowledgement would succeed, and the rest of the work would never be done.
+        boolean gaveUp = failure == null && item.hasReportedLapse();
+        if ((cutShort || gaveUp) && !item.hasEnded()) {
             LOG.info(
-                    "a handler was interrupted by the shutdown; its item will be redelivered, and the attempt does not count item={}",
+                    "a handler {}; its item will be redelivered, and the attempt does not count item={}",
+                    cutShort ? "was interrupted by the shutdown" : "returned after its lease had run out",
                     item,
                     failure);
             return new Outcome(release(item), /* overlaps= */ false);

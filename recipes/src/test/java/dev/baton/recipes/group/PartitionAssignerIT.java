@@ -132,6 +132,33 @@ class PartitionAssignerIT extends RecipeSuite {
         }
     }
 
+    /** A worker that has seen {@code isHeld()} turn false would otherwise never work on its partition again. */
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    @Tag("extended")
+    void workStopsWithTheLeaseAndStartsAgainIfTheSessionSurvives(BackEnd kind) throws Exception {
+        Board board = new Board();
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, SESSION_TO_SUSPEND);
+        PartitionAssigner assigner = closing(join(client, new Worker(board, "a")));
+        await("all are a's").atMost(LIMIT).until(() -> board.counts().equals(Map.of("a", 6)));
+        long session = client.sessionId();
+        List<Partition> before = assigner.held();
+
+        cut(link, client);
+        link.heal();
+        awaitAnswer(client);
+        assertThat(assigner.held()).as("after a short break").isEqualTo(before);
+
+        cutUntilLeaseEnds(link, client);
+        await("all work has ended").atMost(LIMIT).until(board.owners::isEmpty);
+        link.heal();
+        await("all are a's again").atMost(LIMIT).until(() -> board.counts().equals(Map.of("a", 6)));
+        assertThat(client.sessionId()).isEqualTo(session);
+        assertThat(assigner.held()).hasSize(6).allMatch(Partition::isHeld);
+        assertThat(board.wrong).isEmpty();
+    }
+
     /** The members keep their partitions while the assignment is rewritten. */
     @ParameterizedTest
     @OnBackEnds

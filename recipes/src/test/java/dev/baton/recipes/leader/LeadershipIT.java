@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -259,6 +260,8 @@ class LeadershipIT extends RecipeSuite {
         Diary diary = new Diary();
         LeaderLatch latch = latch(client, LeaderOptions.of("one"));
         latch.addListener(diary);
+        List<Object> calls = new CopyOnWriteArrayList<>();
+        latch.addListener(calls::add, calls::add);
         Leadership leadership = get(latch.start().elected());
 
         cut(link, client);
@@ -268,6 +271,41 @@ class LeadershipIT extends RecipeSuite {
 
         leadership.requireHeld();
         assertThat(diary.entries()).containsExactly("elected");
+        assertThat(calls).containsExactly(leadership);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    @Tag("extended")
+    void twoCallbacksFollowIsLeader(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, SESSION_TO_SUSPEND);
+        LeaderLatch latch = latch(client, LeaderOptions.of("one"));
+        List<Object> calls = new CopyOnWriteArrayList<>();
+        latch.addListener(calls::add, calls::add);
+        Leadership first = get(latch.start().elected());
+
+        cutUntilLeaseEnds(link, client);
+        await().atMost(LIMIT).until(() -> calls.size() == 2);
+        List<Object> lateCalls = new CopyOnWriteArrayList<>();
+        latch.addListener(lateCalls::add, lateCalls::add);
+        Diary later = new Diary();
+        latch.addListener(later);
+        await().atMost(LIMIT).until(() -> later.entries().size() >= 2);
+        assertThat(lateCalls).as("added during the suspension").isEmpty();
+        link.heal();
+        await().atMost(LIMIT).until(() -> calls.size() == 3);
+        assertThat(calls).containsExactly(first, EndReason.LEASE_EXPIRING, first);
+
+        // This time the leadership ends during its suspension, which is no second reason to stop.
+        timeOutSession(link, client);
+        Leadership second = await().atMost(LIMIT)
+                .until(() -> latch.leadership().filter(Leadership::isHeld).orElse(first), now -> now != first);
+        get(latch.closeAsync());
+        assertThat(calls)
+                .containsExactly(
+                        first, EndReason.LEASE_EXPIRING, first, EndReason.LEASE_EXPIRING, second, EndReason.CLOSED);
+        assertThat(lateCalls).isEqualTo(calls.subList(2, calls.size()));
     }
 
     @ParameterizedTest

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests that {@link WorkQueue#consume} processes each item, and how the consumer shuts down. */
@@ -53,6 +54,44 @@ class WorkQueueConsumerIT extends RecipeSuite {
         awaitChildren(kind, path, 0);
         assertThat(processed).hasSize(40).doesNotHaveDuplicates();
         awaitChildren(kind, path + "-claims", 0);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    @Tag("extended")
+    void onlyAHandlerThatGaveUpWithItsLeaseGetsTheItemAgain(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, SESSION_TO_SUSPEND);
+        WorkQueue<String> queue = closing(WorkQueue.on(client, path, DataCodec.utf8()));
+        queue.putAll(List.of("gives up", "waits", "never asks"));
+        Queue<String> deliveries = new ConcurrentLinkedQueue<>();
+        CountDownLatch leaseEnded = new CountDownLatch(1);
+        CountDownLatch asked = new CountDownLatch(2);
+        CountDownLatch leaseRenewed = new CountDownLatch(1);
+        closing(queue.consume(3, item -> {
+            deliveries.add(item.value() + " " + item.attempt());
+            leaseEnded.await();
+            if (!item.value().equals("never asks") && !item.isHeld()) {
+                asked.countDown();
+            }
+            leaseRenewed.await();
+            if (item.value().equals("waits")) {
+                item.requireHeld();
+            }
+        }));
+        await().atMost(LIMIT).until(() -> deliveries.size() == 3);
+        long session = client.sessionId();
+
+        cutUntilLeaseEnds(link, client);
+        leaseEnded.countDown();
+        asked.await();
+        link.heal();
+        await().atMost(LIMIT).until(() -> !client.remainingLease().isZero());
+        leaseRenewed.countDown();
+
+        awaitChildren(kind, path, 0);
+        assertThat(client.sessionId()).isEqualTo(session);
+        assertThat(deliveries).containsExactlyInAnyOrder("gives up 1", "waits 1", "never asks 1", "gives up 1");
     }
 
     /** The consumer has one thread, and still processes the items behind the one that always fails. */

@@ -53,6 +53,9 @@ final class LeaderGate {
     /** Completes during shutdown, when the last running method has finished or the timeout has elapsed. */
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
 
+    /** Completes when the leadership that {@link #lead} has most recently begun is suspended. */
+    private volatile CompletableFuture<Leadership> suspension = new CompletableFuture<>();
+
     // guarded by the lock
     private boolean closing;
     private @Nullable Leadership current;
@@ -112,24 +115,27 @@ final class LeaderGate {
         this.ready = ready;
         firstResultDeadlineNanos = System.nanoTime() + firstResultTimeout.toNanos();
         this.latch = latch;
-        latch.addListener(new MismatchListener());
+        latch.addListener(new ElectionListener());
         latch.runWhileLeader(this::lead);
         lookForAnotherLeader();
     }
 
-    /**
-     * Treats a participant from an incompatible client library as another leader, so that calls do not keep waiting for
-     * an election result.
-     */
-    private final class MismatchListener implements LeaderListener {
+    private final class ElectionListener implements LeaderListener {
         @Override
         public void onElected(Leadership leadership) {}
+
+        @Override
+        public void onSuspended(Leadership leadership) {
+            suspension.complete(leadership);
+        }
 
         @Override
         public void onEnded(Leadership leadership, EndReason reason) {}
 
         @Override
         public void onElectionFailed(Throwable cause) {
+            // Treat a participant from an incompatible client library as another leader, so that calls do not keep
+            // waiting for an election result.
             if (cause instanceof LayoutMismatchException) {
                 firstResult.countDown();
             }
@@ -176,9 +182,11 @@ final class LeaderGate {
     }
 
     /**
-     * Admits method calls and blocks until leadership ends. Another instance can take over once this method returns.
+     * Admits method calls and blocks until leadership is suspended or ends. Another instance can take over once this
+     * method returns.
      */
     private void lead(Leadership leadership) throws InterruptedException {
+        suspension = new CompletableFuture<>();
         setCurrent(leadership);
         leadership.ended().thenAccept(reason -> {
             if (!GRACEFUL.contains(reason)) {
@@ -203,9 +211,10 @@ final class LeaderGate {
                 announced = true;
                 publish(receiver -> receiver.onGranted(name, latch, leadership));
             }
-            // Wait until the leadership ends. The latch normally interrupts this thread then, but a listener may have
-            // cleared the interrupt.
-            awaitCompletion(leadership.ended());
+            // The latch interrupts this thread when the leadership is suspended or ends, but a listener may have
+            // consumed that interrupt and stopped its work. Return after a suspension too: if the leadership resumed
+            // instead, no instance would ever be told to do that work again.
+            awaitCompletion(CompletableFuture.anyOf(suspension, leadership.ended()));
         } finally {
             setCurrent(null);
             try {
