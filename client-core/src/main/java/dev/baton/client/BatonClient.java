@@ -121,6 +121,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         views = new EnumMap<>(Caller.class);
         views.put(Caller.USER, this);
         views.put(Caller.WAITING_USER, new BatonClient(this, Caller.WAITING_USER));
+        views.put(Caller.WRITE_IN_STEPS, new BatonClient(this, Caller.WRITE_IN_STEPS));
         views.put(Caller.LIBRARY, new BatonClient(this, Caller.LIBRARY));
     }
 
@@ -448,9 +449,9 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * result is delivered on the callback thread.
      */
     private <T> CompletableFuture<T> inSteps(Function<BatonClient, CompletableFuture<T>> operation) {
-        return requests.caller() == Caller.USER
-                ? forUser(operation.apply(view(Caller.WAITING_USER)))
-                : operation.apply(this);
+        CompletableFuture<T> result =
+                operation.apply(requests.caller() == Caller.LIBRARY ? this : view(Caller.WRITE_IN_STEPS));
+        return requests.caller() == Caller.USER ? forUser(result) : result;
     }
 
     /** Returns a future that mirrors {@code result} but completes on the callback thread. */

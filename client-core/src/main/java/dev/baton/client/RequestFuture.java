@@ -53,6 +53,11 @@ final class RequestFuture<T> extends CompletableFuture<T> implements Completion 
     }
 
     @Override
+    public boolean isPlainRequest() {
+        return caller == Caller.USER || caller == Caller.WAITING_USER;
+    }
+
+    @Override
     public boolean isAbandoned() {
         return abandoned.getAsBoolean();
     }

@@ -33,8 +33,9 @@
  *   <li><b>Connection loss and retries.</b> Requests that have not been sent wait for the next connection. Of those in
  *       flight, reads are retried automatically, and the client looks up the outcome of protected creates. All others
  *       fail with {@link dev.baton.client.error.OutcomeUnknownException}.
- *   <li><b>Sessions.</b> A client keeps its session across reconnections. If the session expires, its requests fail,
- *       its ephemeral znodes and watches are gone, and the client opens a new session.
+ *   <li><b>Sessions.</b> A client keeps its session across reconnections. If the session expires, its ephemeral
+ *       znodes and watches are gone, and the client opens a new session. Reads without a watch wait for that session,
+ *       unless they ask about the session itself. All other requests fail.
  *   <li><b>Errors.</b> See {@link dev.baton.client.error}. An invalid argument causes an
  *       {@link java.lang.IllegalArgumentException}.
  * </ul>

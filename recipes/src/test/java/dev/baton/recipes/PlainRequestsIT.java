@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.DataCodec;
+import dev.baton.client.DeleteOptions;
+import dev.baton.client.NodeData;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.RequestInterruptedException;
+import dev.baton.client.error.SessionExpiredException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.recipes.atomic.DistributedCounter;
 import dev.baton.recipes.barrier.DistributedBarrier;
@@ -25,8 +28,43 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Requests that do not wait for other clients report an interrupt with an unchecked exception. */
+/** Tests how requests that do not wait for other clients react to an interrupt, and to the end of their session. */
 class PlainRequestsIT extends RecipeSuite {
+    @ParameterizedTest
+    @OnBackEnds(calm = true, slow = true)
+    void onlyPlainReadsWithoutAWatchWaitForTheNextSession(BackEnd on) throws Exception {
+        FaultProxy link = link(on);
+        BatonClient client = client(link, SESSION_TO_LOSE);
+        client.create(path + "/a", bytes("old"), CreateOptions.DEFAULT.withPersistentParents());
+        long session = client.sessionId();
+        cut(link, client);
+
+        CompletableFuture<NodeData> data = client.getDataAsync(path + "/a");
+        List<CompletableFuture<?>> reads = List.of(
+                client.existsAsync(path),
+                client.namespace(path).getChildrenAsync("/"),
+                client.getAclAsync(path),
+                client.countDescendantsAsync(path),
+                client.syncAsync(path));
+        List<CompletableFuture<?>> others = List.of(
+                client.getDataAsync(path, event -> {}),
+                client.getEphemeralsAsync(path),
+                client.setDataAsync(path, null),
+                client.deleteAsync(path, DeleteOptions.DEFAULT.withChildren()),
+                NodeValue.on(client, path + "/a", DataCodec.utf8()).getAsync());
+        observer(on).setData(path + "/a", bytes("new"));
+        loseSession(on, link, client);
+
+        assertThat(text(get(data).data())).isEqualTo("new");
+        assertThat(client.sessionId()).isNotEqualTo(session);
+        for (CompletableFuture<?> read : reads) {
+            get(read);
+        }
+        assertThat(others)
+                .allSatisfy(request ->
+                        assertThatThrownBy(() -> get(request)).hasCauseInstanceOf(SessionExpiredException.class));
+    }
+
     @ParameterizedTest
     @OnBackEnds(calm = true, slow = true)
     void anInterruptedThreadSendsNothing(BackEnd on) throws Exception {

@@ -5,7 +5,7 @@ import java.io.Serial;
 /**
  * Thrown when the session expires before the reply arrives, either because the server reports it as expired or because
  * the session timeout has elapsed on the client's clock. The session's ephemeral znodes and watches are gone, and the
- * client opens a new session.
+ * client opens a new session. A plain read without a watch waits for that session instead of throwing this exception.
  */
 public final class SessionExpiredException extends BatonException {
     @Serial

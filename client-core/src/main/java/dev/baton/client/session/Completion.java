@@ -37,6 +37,14 @@ public interface Completion {
     }
 
     /**
+     * Returns whether the application asked for just this request, which is then not a step of a recipe, a cache or a
+     * larger write. The value never changes.
+     */
+    default boolean isPlainRequest() {
+        return false;
+    }
+
+    /**
      * Returns whether the caller has abandoned the operation. An abandoned operation that has not been sent yet fails
      * without being sent.
      */

@@ -227,6 +227,15 @@ public final class Operation {
         return !mayChangeData();
     }
 
+    /** Returns whether this is a plain read whose result does not depend on the session, so the next one can answer it. */
+    boolean outlivesSession() {
+        return switch (request.op()) {
+            case EXISTS, GET_DATA, GET_CHILDREN2, GET_ACL, GET_ALL_CHILDREN_NUMBER, MULTI_READ, SYNC ->
+                watch == null && completion != null && completion.isPlainRequest();
+            default -> false;
+        };
+    }
+
     /**
      * Returns whether losing the reply would leave the application with an unknown outcome. A recipe that asks for no
      * receipt recovers by itself.

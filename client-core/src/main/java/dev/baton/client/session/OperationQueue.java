@@ -557,6 +557,17 @@ final class OperationQueue {
         }
     }
 
+    /** Fails all operations except the reads that the next session can answer, which keep their order. */
+    void sessionExpired(Function<Operation, BatonException> error, SessionOutbox out) {
+        List<Operation> reads = new ArrayList<>();
+        for (Deque<Operation> queue : List.of(inFlight, waiting)) {
+            queue.stream().filter(Operation::outlivesSession).forEach(reads::add);
+            queue.removeIf(Operation::outlivesSession);
+        }
+        failAll(error, out);
+        resend(reads);
+    }
+
     /** Fails all operations. */
     void failAll(Function<Operation, BatonException> error, SessionOutbox out) {
         failQueue(authSent, error, out);

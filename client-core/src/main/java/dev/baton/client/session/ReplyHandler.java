@@ -111,16 +111,19 @@ final class ReplyHandler {
             operation.refused = true;
             return ReplyEffect.SESSION_MOVED;
         }
+        if (meansSessionExpired(code)) {
+            // Leave it in flight, so that a plain read keeps its place for the next session.
+            if (!operation.outlivesSession()) {
+                failAsExpired(operation, code, zxid, out);
+            }
+            return ReplyEffect.SESSION_GONE;
+        }
         if (operation.batchSize > 1) {
             keepalive.answered(operation.sentNanos);
             return onBatchReply(operations.answeredBatch(), code, body, zxid, out);
         }
         operations.answered();
         keepalive.answered(operation.sentNanos);
-        if (meansSessionExpired(code)) {
-            failAsExpired(operation, code, zxid, out);
-            return ReplyEffect.SESSION_GONE;
-        }
         keepalive.updateLease(operation, code, body, out);
         // No caller is waiting for a lease renewal or for an operation that has already timed out. For these, only the
         // client's record of its watches and receipts still needs updating.
@@ -189,13 +192,11 @@ final class ReplyHandler {
                 return ReplyEffect.NONE;
             }
             for (Operation operation : batch) {
-                if (meansSessionExpired(code)) {
-                    failAsExpired(operation, code, zxid, out);
-                } else if (!operation.isDone()) {
+                if (!operation.isDone()) {
                     OperationQueue.fail(operation, ServerErrorException.of(code, operation.context(zxid)), out);
                 }
             }
-            return meansSessionExpired(code) ? ReplyEffect.SESSION_GONE : ReplyEffect.NONE;
+            return ReplyEffect.NONE;
         } catch (MalformedRecordException e) {
             violation = "a malformed reply to a batch of reads: " + e.getMessage();
             for (Operation operation : batch) {

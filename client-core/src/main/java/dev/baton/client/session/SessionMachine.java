@@ -594,7 +594,7 @@ public final class SessionMachine {
         watches.clear();
         // Report LOST first, so that listeners learn of the expiry before any operation fails because of it.
         transitionTo(ConnectionState.LOST, reason, detail, lostId, out);
-        operations.failAll(
+        operations.sessionExpired(
                 operation ->
                         new SessionExpiredException(operation.context(frames.zxidSeen()), operation.applied(), detail),
                 out);
@@ -689,7 +689,7 @@ public final class SessionMachine {
 
     private void fireDeadlines(long now, SessionOutbox out) {
         // Check for session expiry first, so that the client does not ping, renew or reconnect for a session that has
-        // already expired. This also makes pending operations fail with the expiry instead of their own timeout.
+        // already expired. This also makes pending writes fail with the expiry instead of their own timeout.
         if (now >= keepalive.sessionDeadlineNanos()) {
             expireSession(
                     ConnectionStateReason.EXPIRED_LOCALLY,

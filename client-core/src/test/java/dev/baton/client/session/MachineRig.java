@@ -365,6 +365,7 @@ final class MachineRig {
     /** Records the outcome of one operation. */
     static final class Probe implements Completion {
         final String name;
+        boolean plain;
         final List<Object> results = new ArrayList<>();
 
         Probe(String name) {
@@ -379,6 +380,11 @@ final class MachineRig {
         @Override
         public void fail(BatonException error) {
             results.add(error);
+        }
+
+        @Override
+        public boolean isPlainRequest() {
+            return plain;
         }
 
         boolean isOpen() {

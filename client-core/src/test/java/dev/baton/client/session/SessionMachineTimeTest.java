@@ -10,8 +10,12 @@ import dev.baton.client.error.SessionExpiredException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateReason;
 import dev.baton.data.ErrorCode;
+import dev.baton.wire.op.GetAcl;
 import dev.baton.wire.op.GetData;
+import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.SetData;
+import dev.baton.wire.session.ConnectResponse;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SessionMachineTimeTest {
@@ -96,6 +100,28 @@ class SessionMachineTimeTest {
         assertThat(read.error(SessionExpiredException.class).applied()).isEqualTo(Applied.NO);
         assertThat(rig.machine.leaseExpiryNanos()).isZero();
         assertThat(rig.log).containsSubsequence("disconnect", "state LOST", "fail get /y SessionExpiredException");
+    }
+
+    @Test
+    void plainReadsFollowTheQuorumCheckOfTheNextSessionInOrderUntilTheirDeadline() {
+        MachineRig rig = MachineRig.connected("a");
+        rig.get("/seen");
+        rig.reply(rig.nextSent(), 3, MachineRig.data());
+        MachineRig.Probe rejected = rig.submit("rejected", new GetAcl.Request("/x"), "/x");
+        MachineRig.Probe behind = rig.get("/y");
+        MachineRig.Probe brief = rig.submit("brief", new GetAcl.Request("/z"), "/z", 100);
+        List.of(rejected, behind, brief).forEach(read -> read.plain = true);
+        rig.refuse(rig.nextSent(), 3, ErrorCode.SESSION_EXPIRED);
+        rig.sent.clear();
+        rig.pass(200);
+        brief.error(DeadlineExceededException.class);
+
+        rig.up();
+        rig.answerHandshake(new ConnectResponse(0, MachineRig.TIMEOUT_MILLIS, 2, MachineRig.PASSWORD, false));
+        assertThat(rig.sent)
+                .extracting(sent -> sent.request().op())
+                .containsExactly(OpCode.MULTI, OpCode.GET_ACL, OpCode.GET_DATA);
+        assertThat(List.of(rejected, behind)).allMatch(MachineRig.Probe::isOpen);
     }
 
     @Test
