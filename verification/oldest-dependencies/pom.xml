@@ -19,6 +19,7 @@
   <properties>
     <!-- docs/reference/versions.md publishes these. -->
     <slf4j.version>1.7.25</slf4j.version>
+    <logback.version>1.2.13</logback.version>
     <caffeine.version>2.9.3</caffeine.version>
     <jackson.version>2.13.3</jackson.version>
   </properties>
@@ -38,6 +39,12 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>
       <version>${slf4j.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- Only for the check of the members that the test kit uses. SLF4J 1.7 binds to the first backend. -->
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -23,7 +23,15 @@ public final class ClientPause implements AutoCloseable {
 
     /** Gives every client created from now on its own thread, so that pausing one does not affect the others. */
     static void prepare() {
-        SharedThreads.separate();
+        try {
+            SharedThreads.separate();
+        } catch (IllegalAccessError e) {
+            // This is the kit's first use of an internal package, and its server would need several more.
+            throw new IllegalStateException(
+                    "the test kit is on the class path, but Baton's client is on the module path. Run the tests on the"
+                            + " class path; with Maven, set useModulePath=false for Surefire and Failsafe.",
+                    e);
+        }
     }
 
     /**

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggerContextListener;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -53,8 +54,9 @@ final class LogbackLines extends AppenderBase<ILoggingEvent> implements LoggerCo
 
     @Override
     protected void append(ILoggingEvent event) {
-        String text = event.getInstant() + " " + event.getLevel() + " " + event.getFormattedMessage() + "\n"
-                + ThrowableProxyUtil.asString(event.getThrowableProxy());
+        // Logback 1.2, which goes with SLF4J 1.7, lacks getInstant().
+        String text = Instant.ofEpochMilli(event.getTimeStamp()) + " " + event.getLevel() + " "
+                + event.getFormattedMessage() + "\n" + ThrowableProxyUtil.asString(event.getThrowableProxy());
         synchronized (lines) {
             if (lines.size() == LINES_MAX) {
                 lines.removeFirst();

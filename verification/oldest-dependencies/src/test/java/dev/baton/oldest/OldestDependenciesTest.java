@@ -37,6 +37,7 @@ class OldestDependenciesTest {
     @ParameterizedTest
     @CsvSource({
         "org.slf4j.Logger, SLF4J",
+        "ch.qos.logback.classic.Logger, Logback",
         "com.github.benmanes.caffeine.cache.Cache, Caffeine",
         "com.fasterxml.jackson.core.JsonParser, Jackson"
     })
@@ -54,6 +55,8 @@ class OldestDependenciesTest {
     void everyMemberThatBatonUsesExists() {
         List<String> missing = new ClassFileImporter()
                 .importPackages("dev.baton").stream()
+                        // The runnable server's logging, which no embedded server uses, comes with its own Logback.
+                        .filter(type -> !type.getPackageName().equals("dev.baton.server.main"))
                         .flatMap(type -> type.getAccessesFromSelf().stream())
                         .filter(access -> isLibrary(access.getTargetOwner()))
                         .filter(access -> access.getTarget().resolveMember().isEmpty())
@@ -101,6 +104,6 @@ class OldestDependenciesTest {
     }
 
     private static boolean isLibrary(JavaClass type) {
-        return type.getName().matches("(org\\.slf4j|com\\.github\\.benmanes|com\\.fasterxml)\\..*");
+        return type.getName().matches("(org\\.slf4j|ch\\.qos|com\\.github\\.benmanes|com\\.fasterxml)\\..*");
     }
 }
