@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.CohortLock;
 import dev.baton.recipes.lock.DistributedSemaphore;
+import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.LockTimeoutException;
@@ -19,6 +20,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /**
@@ -63,6 +67,53 @@ class LockTimeoutIT extends RecipeSuite {
         MultiLock several = MultiLock.of(List.of(Mutex.on(client, path + "/free"), Mutex.on(client, path + "/lock")));
         assertTimesOut(() -> several.acquire(SOON), expected);
         assertThat(waiter).isNotDone();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void suspectsACrashOnlyOfAnotherProcessThatWasFirstThroughout(BackEnd on) throws Exception {
+        BatonClient other = client(on);
+        BatonClient client = client(on);
+        LockHandle first = Mutex.on(other, path + "/lock").acquire(LIMIT);
+        closing(DistributedSemaphore.on(other, path + "/permits", 1).acquire(LIMIT));
+
+        String crash = "may have crashed.* about one session timeout \\(\\w+\\) after the crash";
+        assertTimesOut(() -> Mutex.on(client, path + "/lock").acquire(SOON), crash);
+        assertTimesOut(() -> CohortLock.of(Mutex.on(client, path + "/lock"), 8).acquire(SOON), crash);
+        assertTimesOut(
+                () -> DistributedSemaphore.on(client, path + "/permits", 1).acquire(SOON), crash);
+        String slow = "why the holder takes so long";
+        assertTimesOut(() -> acquireOnAnotherThread(Mutex.on(other, path + "/lock"), SOON), slow);
+
+        var next = Mutex.on(other, path + "/lock").acquireAsync(LIMIT);
+        awaitChildren(on, path + "/lock", 2);
+        var waiting = Mutex.on(client, path + "/lock").acquireAsync(Duration.ofSeconds(1));
+        await().atMost(LIMIT).until(() -> childCount(on, path + "/lock") == 3 || waiting.isDone());
+        awaitAnswer(client);
+        first.release();
+        closing(get(next));
+        // A stalled host may have let the wait expire before the handover.
+        boolean handedOver = !waiting.isDone();
+        assertThatThrownBy(() -> get(waiting)).hasMessageFindingMatch(handedOver ? slow : "");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    @Tag("extended")
+    void doesNotSuspectAHolderThatHasOutlivedASessionTimeout(BackEnd on) throws Exception {
+        closing(Mutex.on(client(on), path).acquire(LIMIT));
+        BatonClient client = client(on.connectString(), SHORT_SESSION);
+        assertTimesOut(() -> Mutex.on(client, path).acquire(SHORT_SESSION.plusSeconds(1)), "takes so long");
+    }
+
+    private static LockHandle acquireOnAnotherThread(Mutex mutex, Duration timeout) throws Exception {
+        FutureTask<LockHandle> task = new FutureTask<>(() -> mutex.acquire(timeout));
+        new Thread(task).start();
+        try {
+            return task.get();
+        } catch (ExecutionException e) {
+            throw (Exception) e.getCause();
+        }
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Durations;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.contention.ContentionDriver;
@@ -41,6 +42,23 @@ record TimeoutReport(String text, boolean isBusy) {
     /** A client's listings in flight, keyed by server path. Waiters that time out together share one. */
     private static final class Listings {
         final Map<String, CompletableFuture<List<String>>> inFlight = new HashMap<>();
+    }
+
+    /** The description of a holder, and whether it is known to be in another session. */
+    private record Holder(String name, boolean isForeign) {
+        /**
+         * Returns the advice for a waiter. The znode of a process that has crashed, whether it held the lock or only
+         * waited, stays until its session expires.
+         *
+         * @param waited how long the waiter has waited if this holder was ahead all that time, and otherwise null
+         */
+        String advice(BatonClient client, @Nullable Duration waited, String otherwise) {
+            Duration session = client.sessionTimeout();
+            return isForeign && waited != null && waited.compareTo(session) < 0
+                    ? "; that process may have crashed, in which case the lock is free about one session timeout ("
+                            + Durations.format(session) + ") after the crash; retry, or raise the timeout"
+                    : otherwise;
+        }
     }
 
     private static TimeoutReport busy(String text) {
@@ -86,11 +104,13 @@ record TimeoutReport(String text, boolean isBusy) {
                                         + " reentrant, so release the first handle or use asJavaLock()"));
                     }
                     Duration seen = waiter.seenHolding(queue.get(0), TimeoutReport::lockHolders, ahead == 1);
+                    Duration waited = waiter.foundHolding(queue.get(0), TimeoutReport::lockHolders) ? seen : null;
                     return holder(view, path, queue.get(0))
-                            .thenApply(holder -> busy("held by " + holder
+                            .thenApply(holder -> busy("held by " + holder.name()
                                     + (holders.size() > 1 ? " and " + (holders.size() - 1) + " more" : "")
                                     + (seen == null ? ", who acquired it during this wait" : forAtLeast(seen))
-                                    + ", " + others(queue.size() - holders.size()) + REMEDY));
+                                    + ", " + others(queue.size() - holders.size())
+                                    + holder.advice(client, waited, REMEDY)));
                 }));
     }
 
@@ -143,13 +163,16 @@ record TimeoutReport(String text, boolean isBusy) {
                     return holder(view, leases, holders.get(0))
                             .thenCombine(
                                     view.existsAsync(queue),
-                                    (holder, waiters) -> busy("the oldest permit is held by " + holder
+                                    (holder, waiters) -> busy("the oldest permit is held by " + holder.name()
                                             + (seen == null ? "" : forAtLeast(seen))
                                             + (own == 0 ? "" : ", the calling thread itself holds " + own)
                                             + ", "
                                             + others(waiters.map(Stat::numChildren)
                                                     .orElse(0))
-                                            + "; release permits sooner, or raise the timeout or the limit"));
+                                            + holder.advice(
+                                                    client,
+                                                    seen,
+                                                    "; release permits sooner, or raise the timeout or the limit")));
                 }));
     }
 
@@ -209,13 +232,14 @@ record TimeoutReport(String text, boolean isBusy) {
         return listing;
     }
 
-    private static CompletableFuture<String> holder(BatonClient client, String parent, String name) {
+    private static CompletableFuture<Holder> holder(BatonClient client, String parent, String name) {
         String path = ZnodePath.child(parent, name);
         // The listing has shown that there is a holder, even if this read is stuck behind the waiter's own delete.
         return client.getDataAsync(path)
-                .thenApply(node -> who(client, LockParticipant.of(path, node)))
+                .thenApply(node -> LockParticipant.of(path, node))
+                .thenApply(holder -> new Holder(who(client, holder), holder.sessionId() != client.sessionId()))
                 .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof DeadlineExceededException
-                        ? CompletableFuture.completedFuture("the owner of " + name)
+                        ? CompletableFuture.completedFuture(new Holder("the owner of " + name, /* isForeign= */ false))
                         : CompletableFuture.failedFuture(error));
     }
 

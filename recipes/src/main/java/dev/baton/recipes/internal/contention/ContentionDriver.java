@@ -263,12 +263,17 @@ public final class ContentionDriver {
      *     holder leave
      */
     public @Nullable Duration seenHolding(String holder, UnaryOperator<List<String>> holdersOf, boolean directlyAhead) {
-        if (holdersOf.apply(QueuePosition.inOrder(firstSeen)).contains(holder)) {
+        if (foundHolding(holder, holdersOf)) {
             return Duration.ofNanos(System.nanoTime() - firstSeenNanos);
         }
         return directlyAhead && lastDepartureNanos != startNanos
                 ? Duration.ofNanos(System.nanoTime() - lastDepartureNanos)
                 : null;
+    }
+
+    /** Returns whether the given holder already held the lock when this participant joined the queue. */
+    public boolean foundHolding(String holder, UnaryOperator<List<String>> holdersOf) {
+        return holdersOf.apply(QueuePosition.inOrder(firstSeen)).contains(holder);
     }
 
     /** Returns whether the participant found others in the queue. */
