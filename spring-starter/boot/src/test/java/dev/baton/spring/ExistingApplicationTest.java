@@ -119,6 +119,7 @@ class ExistingApplicationTest {
                             "batonCallLocks",
                             "batonClusterLockInterceptor",
                             "batonClusterLocks",
+                            "batonLockTemplate",
                             // @LeaderOnly
                             "batonLeaderEvents",
                             "batonLeaderGates",

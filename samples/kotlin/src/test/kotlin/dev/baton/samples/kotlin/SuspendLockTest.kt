@@ -5,10 +5,12 @@ import dev.baton.recipes.FencedLease
 import dev.baton.recipes.LockLostException
 import dev.baton.recipes.lock.LockHandle
 import dev.baton.spring.lock.BatonLockAutoConfiguration
+import dev.baton.spring.lock.LockTemplate
 import dev.baton.spring.annotation.ClusterLock
 import dev.baton.spring.annotation.CurrentLease
 import dev.baton.spring.annotation.LockNotAcquiredException
 import dev.baton.testing.BatonTest
+import java.util.concurrent.FutureTask
 import kotlinx.coroutines.CompletableDeferred
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.NonCancellable
@@ -79,6 +81,19 @@ class SuspendLockTest(private val client: BatonClient) {
 
     private suspend fun isLocked(account: String) =
         runCatching { payments.tryPay(account) }.exceptionOrNull().let { it is LockNotAcquiredException && it.isBusy }
+
+    @Test
+    fun `the template needs no type arguments, and excludes a suspend function`() = runBlocking {
+        val locks = context.getBean(LockTemplate::class.java)
+        val token: Long = locks.call("payments", "template") { CurrentLease.fencingToken() }
+        val nothing: String? = locks.call("payments") { null }
+        locks.run("payments", LockTemplate.keys("one", "other")) { CurrentLease.get().requireHeld() }
+
+        assertTrue(token > 0 && nothing == null)
+        assertFalse(payments.pay("template") { onNewThread { locks.tryRun("payments", "template") {} } })
+    }
+
+    private fun <T> onNewThread(work: () -> T): T = FutureTask(work).also { Thread(it).start() }.get()
 
     @Test
     fun `the lock is held until the coroutine completes`() = runBlocking {

@@ -54,7 +54,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>The annotation is applied through a Spring proxy, so startup fails if the method is private, static or final, or
  * if its class is final. Self-invocation (a call from within the same object) does not acquire the lock, and is
- * reported by a warning at startup.
+ * reported by a warning at startup. To lock there, or only part of a method, use {@code LockTemplate}.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -5,7 +5,7 @@ import dev.baton.spring.intercept.LeaseScope;
 
 /**
  * Provides the lease and fencing token to a method annotated with {@link ClusterLock}, {@link LeaderOnly},
- * {@link ClusterScheduled} or {@link QueueListener}.
+ * {@link ClusterScheduled} or {@link QueueListener}, and to a task of {@code LockTemplate}.
  *
  * <pre>{@code
  * invoices.save(invoice, CurrentLease.fencingToken());
@@ -46,7 +46,7 @@ public final class CurrentLease {
         if (scope == null) {
             throw new IllegalStateException(
                     "this thread is not running a method with @ClusterLock, @LeaderOnly, @ClusterScheduled or"
-                            + " @QueueListener. Call the method through its Spring bean, and read the token before you"
+                            + " @QueueListener, or a task of LockTemplate. Call the method through its Spring bean, and read the token before you"
                             + " start other threads. In a Reactor operator, get the lease from the context under the key"
                             + " FencedLease.class. In a unit test, provide one with TestLease.open.");
         }

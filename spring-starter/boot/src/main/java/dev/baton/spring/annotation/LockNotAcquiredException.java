@@ -4,7 +4,7 @@ import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a {@link ClusterLock} method does not run because the lock could not be acquired. {@link #isBusy()}
+ * Thrown when a {@link ClusterLock} method or a task of {@code LockTemplate} does not run because the lock could not be acquired. {@link #isBusy()}
  * distinguishes a busy lock from a failure, which is described by the cause.
  */
 public final class LockNotAcquiredException extends RuntimeException {
@@ -16,7 +16,7 @@ public final class LockNotAcquiredException extends RuntimeException {
     /**
      * Creates the exception.
      *
-     * @param method the method that did not run, such as {@code Orders.ship}
+     * @param method what did not run, such as {@code Orders.ship}
      * @param path the path of the lock
      * @param busy see {@link #isBusy()}
      * @param cause null if the call did not wait and another caller held the lock

@@ -81,9 +81,10 @@ public final class ProxyCheck {
         SelfInvocations.find(type, methods)
                 .forEach(call -> LOG.warn(
                         "{}: a call from the same object bypasses the proxy, so @{} has no effect on it. Move"
-                                + " the annotated method to another bean.",
+                                + " the annotated method to another bean{}.",
                         call,
-                        annotation.getSimpleName()));
+                        annotation.getSimpleName(),
+                        annotation.getSimpleName().equals("ClusterLock") ? ", or lock in code with LockTemplate" : ""));
     }
 
     private static @Nullable String problemOf(Class<?> type, Method method) {

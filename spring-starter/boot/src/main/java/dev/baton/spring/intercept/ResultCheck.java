@@ -111,10 +111,15 @@ public final class ResultCheck {
 
     /** Checks the value returned by a method that is declared to return {@code Object} or a type variable. */
     public static void checkValue(String method, @Nullable Object result) {
+        checkValue(method, result, "Declare the return type. " + SUPPORTED);
+    }
+
+    /** Rejects a deferred result with the given remedy. */
+    public static void checkValue(String subject, @Nullable Object result, String remedy) {
         if (result != null && (isDeferred(result.getClass()) || adapterOf(result.getClass()) != null)) {
-            throw new IllegalStateException(method + " returned a "
+            throw new IllegalStateException(subject + " returned a "
                     + result.getClass().getName()
-                    + ", whose work would continue after the lock is released. Declare the return type. " + SUPPORTED);
+                    + ", whose work would continue after the lock is released. " + remedy);
         }
     }
 

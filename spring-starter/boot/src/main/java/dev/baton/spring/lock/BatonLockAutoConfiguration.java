@@ -23,9 +23,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Enables {@code @ClusterLock}. Rejects a blocking lock acquisition inside a transaction that would commit only after
+ * Enables {@code @ClusterLock} and {@link LockTemplate}. Rejects a blocking lock acquisition inside a transaction that would commit only after
  * the lock is released.
  */
 @AutoConfiguration(after = BatonAutoConfiguration.class)
@@ -34,6 +35,13 @@ import org.springframework.context.annotation.Role;
 @Import(TransactionGuardConfiguration.class)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 public final class BatonLockAutoConfiguration extends PostProcessorConfiguration {
+    /**
+     * Bound here, because post-processors are created before {@code @ConfigurationProperties} beans. Bound once, so that
+     * the annotation and the template agree on the paths even after a refresh.
+     */
+    private final SingletonSupplier<BatonLockProperties> properties =
+            SingletonSupplier.of(() -> Binder.get(environment()).bindOrCreate("baton.lock", BatonLockProperties.class));
+
     BatonLockAutoConfiguration() {}
 
     @Bean(CallLocks.BEAN_NAME)
@@ -45,10 +53,22 @@ public final class BatonLockAutoConfiguration extends PostProcessorConfiguration
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     ClusterLockInterceptor batonClusterLockInterceptor() {
-        // Post-processors are created before @ConfigurationProperties beans are available.
-        BatonLockProperties properties =
-                Binder.get(environment()).bindOrCreate("baton.lock", BatonLockProperties.class);
-        return new ClusterLockInterceptor(beans(), properties, beans().getBean(CallLocks.BEAN_NAME, LockedCalls.class));
+        return new ClusterLockInterceptor(beans(), properties.obtain(), calls());
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    LockTemplate batonLockTemplate() {
+        BatonLockProperties bound = properties.obtain();
+        LockedCalls calls = calls();
+        return new LockTemplate(
+                (locks, timeout, task) ->
+                        calls.invokeTask(task, locks.stream().map(bound::pathOf).toList(), timeout, bound.layout()),
+                null);
+    }
+
+    private LockedCalls calls() {
+        return beans().getBean(CallLocks.BEAN_NAME, LockedCalls.class);
     }
 
     @Bean

@@ -27,4 +27,9 @@ public record BatonLockProperties(
     public KeyMapping keyMapping() {
         return keyMapping != null ? keyMapping : KeyMapping.defaultFor(root);
     }
+
+    /** Returns the path of the lock with a registry key, such as {@code orders:7}. */
+    String pathOf(String key) {
+        return keyMapping().pathOf(root, key);
+    }
 }

@@ -149,15 +149,11 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
         String name = name(lock, call.method());
         List<String> paths = new ArrayList<>();
         if (expressionsOf(lock).isEmpty()) {
-            paths.add(pathOf(name));
+            paths.add(properties.pathOf(name));
         } else {
-            keysOf(lock, call, target).forEach(key -> paths.add(pathOf(name + ":" + key)));
+            keysOf(lock, call, target).forEach(key -> paths.add(properties.pathOf(name + ":" + key)));
         }
         return locks.invoke(call, paths, timeout(call.method(), beans::resolveEmbeddedValue), properties.layout());
-    }
-
-    private String pathOf(String key) {
-        return properties.keyMapping().pathOf(properties.root(), key);
     }
 
     private List<String> keysOf(ClusterLock lock, GuardedCall call, Object target) {

@@ -14,7 +14,7 @@ record CombinedLease(List<LockHandle> locks) implements FencedLease {
     @Override
     public long fencingToken() {
         throw new IllegalStateException("this method holds several locks, each with its own fencing token. To get the"
-                + " token of one key, call a method with @ClusterLock for only that key: it shares the lock.");
+                + " token of one key, make a nested call that locks only that key: it shares the lock.");
     }
 
     @Override

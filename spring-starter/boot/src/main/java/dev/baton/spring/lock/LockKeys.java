@@ -51,7 +51,7 @@ final class LockKeys {
      */
     static String textOf(@Nullable Object key) {
         if (key == null) {
-            throw new IllegalArgumentException("it is or contains null");
+            throw new IllegalArgumentException("the key is or contains null");
         }
         if (key instanceof Enum<?> constant) {
             return constant.name(); // toString() may be overridden, for example to translate the name
@@ -64,7 +64,8 @@ final class LockKeys {
         }
         throw new IllegalArgumentException(key.getClass().getTypeName()
                 + " is not allowed in a key. Use text, a whole number, a UUID, an enum, a java.time value without a"
-                + " zone, or a list of these. To use the value inside an object, write for example #id.value.");
+                + " zone, or a list of these. To use the value inside an object, write for example #id.value,"
+                + " or id.value() in code.");
     }
 
     /** Returns the texts for one expression of {@code keys}: one for each element of a collection or an array. */

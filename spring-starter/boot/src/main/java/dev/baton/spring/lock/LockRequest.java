@@ -6,19 +6,19 @@ import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.annotation.LockNotAcquiredException;
-import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.transaction.CallKind;
 import dev.baton.spring.transaction.TransactionState;
 import java.time.Duration;
 import java.util.List;
 
 /**
- * The locks that one call of a method needs.
+ * The locks that one call of a method or a task needs.
  *
+ * @param subject what runs under the locks, for messages
  * @param paths the paths of the locks, in the order of their acquisition; not empty
  * @param timeout how long the call waits for all of them together; zero if it does not wait
  */
-record LockRequest(GuardedCall call, BatonClient client, List<String> paths, Duration timeout, LockOptions options) {
+record LockRequest(String subject, BatonClient client, List<String> paths, Duration timeout, LockOptions options) {
     /** Returns a lock that skips the check of {@link CallKind#MUTEX}, which {@link #check} replaces. */
     Mutex mutex(String path) {
         return Mutex.on(RecipeContext.withoutLockCheck(client), path, options);
@@ -35,17 +35,17 @@ record LockRequest(GuardedCall call, BatonClient client, List<String> paths, Dur
 
     /** Returns the exception for a call that does not wait and finds a lock taken. */
     LockNotAcquiredException busy(String path) {
-        return new LockNotAcquiredException(call.describe(), path, true, null);
+        return new LockNotAcquiredException(subject, path, true, null);
     }
 
     /** Returns the exception for a failed acquisition. */
     LockNotAcquiredException failed(String path, Throwable cause) {
         boolean busy = cause instanceof LockTimeoutException timedOut && timedOut.isBusy();
-        return new LockNotAcquiredException(call.describe(), path, busy, cause);
+        return new LockNotAcquiredException(subject, path, busy, cause);
     }
 
     /** Rejects the acquisition of a lock in a transaction that could commit after the release. */
     void check(CallKind kind, TransactionState state, String path) {
-        kind.check(state, "cannot acquire the lock " + path + ": " + call.describe());
+        kind.check(state, "cannot acquire the lock " + path + ": " + subject);
     }
 }

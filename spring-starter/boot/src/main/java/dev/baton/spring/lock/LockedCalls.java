@@ -13,6 +13,7 @@ import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ResultCheck;
 import dev.baton.spring.recipes.RecipeSource;
 import dev.baton.spring.transaction.CallKind;
+import dev.baton.spring.transaction.OpenInView;
 import dev.baton.spring.transaction.SecondLevelCache;
 import dev.baton.spring.transaction.TransactionState;
 import io.micrometer.observation.Observation;
@@ -29,14 +30,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.ObjectProvider;
 
-/** Acquires locks, calls a method, and releases the locks when the result is complete. */
+/** Acquires locks, calls a method or a task, and releases the locks when the result is complete. */
 final class LockedCalls implements CallLocks, RecipeSource {
     private static final Duration DELETION_WAIT = Duration.ofSeconds(5);
 
-    private final ObjectProvider<BatonClient> clients;
-    private final ObjectProvider<LockListener> listener;
+    private final BeanFactory factory;
     private final LockObservations observations;
     private final ActiveLocks active = new ActiveLocks();
 
@@ -46,11 +45,11 @@ final class LockedCalls implements CallLocks, RecipeSource {
     private record Beans(BatonClient client, LockOptions options) {}
 
     private volatile @Nullable Beans beans;
+    private volatile boolean openInViewChecked;
 
     /** Looks up the beans only when a method is first called, because post-processors depend on this one. */
     LockedCalls(BeanFactory factory) {
-        this.clients = factory.getBeanProvider(BatonClient.class);
-        this.listener = factory.getBeanProvider(LockListener.class);
+        this.factory = factory;
         this.observations = LockObservations.of(factory.getBeanProvider(ObservationRegistry.class));
     }
 
@@ -60,6 +59,52 @@ final class LockedCalls implements CallLocks, RecipeSource {
         if (paths.isEmpty()) {
             return call.proceed();
         }
+        LockRequest request = request(call.describe(), paths, timeout, layout);
+        if (!call.isReactive()) {
+            Class<?> type = call.method().getReturnType();
+            return invokeOnThisThread(request, CallKind.CLUSTER_LOCK, TransactionState.checkedFor(call), type, () -> {
+                Object result = call.proceed();
+                if (type == Object.class && !(result instanceof CompletionStage)) {
+                    ResultCheck.checkValue(call.describe(), result);
+                }
+                return result;
+            });
+        }
+        TransactionState state = TransactionState.outsideTests();
+        if (state != TransactionState.NONE && !TransactionState.isBegunBy(call)) {
+            request.check(CallKind.REACTIVE_LOCK, state, request.paths().get(0));
+        }
+        return new ReactiveLock(this, call, request, observations).call();
+    }
+
+    /** Runs a task of {@link LockTemplate}, which has no signature or annotations to read. */
+    @Nullable
+    Object invokeTask(LeaseScope.Call task, List<String> paths, Duration timeout, LockOptions.Layout layout)
+            throws Throwable {
+        // Not at startup, because every application has the template, whether it uses it or not.
+        if (!openInViewChecked) {
+            OpenInView.requireExplicit(factory);
+            openInViewChecked = true;
+        }
+        if (paths.isEmpty()) {
+            return task.run();
+        }
+        LockRequest request = request("the task", paths, timeout, layout);
+        TransactionState transaction = TransactionState.outsideTests();
+        request.check(CallKind.NESTED_TASK, transaction, request.paths().get(0));
+        return invokeOnThisThread(request, CallKind.TASK, transaction, null, () -> {
+            Object result = task.run();
+            if (!(result instanceof CompletionStage)) {
+                ResultCheck.checkValue(
+                        "the task under the lock " + request.paths().get(0),
+                        result,
+                        "Return the finished result, or a CompletableFuture, for example from Mono.toFuture().");
+            }
+            return result;
+        });
+    }
+
+    private LockRequest request(String subject, List<String> paths, Duration timeout, LockOptions.Layout layout) {
         Beans found = beans;
         if (found == null) {
             found = findBeans(); // without a lock, which could deadlock with the bean factory's during startup
@@ -67,31 +112,34 @@ final class LockedCalls implements CallLocks, RecipeSource {
         }
         // All callers acquire in the same order, so they cannot deadlock.
         List<String> ordered = List.copyOf(new TreeSet<>(paths));
-        LockRequest request = new LockRequest(
-                call, found.client(), ordered, timeout, found.options().withLayout(layout));
-        if (!call.isReactive()) {
-            return invokeOnThisThread(request);
-        }
-        TransactionState state = TransactionState.outsideTests();
-        if (state != TransactionState.NONE && !TransactionState.isBegunBy(call)) {
-            request.check(CallKind.REACTIVE_LOCK, state, ordered.get(0));
-        }
-        return new ReactiveLock(this, request, observations).call();
+        return new LockRequest(
+                subject, found.client(), ordered, timeout, found.options().withLayout(layout));
     }
 
     private Beans findBeans() {
-        BatonClient client = clients.getIfAvailable();
+        BatonClient client = factory.getBeanProvider(BatonClient.class).getIfAvailable();
         if (client == null) {
             throw new IllegalStateException(
-                    "there is no BatonClient, so methods with @ClusterLock cannot run. Set baton.enabled=true, or"
+                    "there is no BatonClient, so no lock can be acquired. Set baton.enabled=true, or"
                             + " define a BatonClient bean.");
         }
-        LockListener unique = listener.getIfUnique();
+        LockListener unique = factory.getBeanProvider(LockListener.class).getIfUnique();
         return new Beans(client, unique == null ? LockOptions.DEFAULT : LockOptions.DEFAULT.withListener(unique));
     }
 
-    private @Nullable Object invokeOnThisThread(LockRequest request) throws Throwable {
-        TransactionState transaction = TransactionState.checkedFor(request.call());
+    /**
+     * Acquires the locks and runs the body.
+     *
+     * @param kind decides whether a lock may be acquired in the transaction
+     * @param resultType the declared type of the result, or null if the caller may expect the result's own class
+     */
+    private @Nullable Object invokeOnThisThread(
+            LockRequest request,
+            CallKind kind,
+            TransactionState transaction,
+            @Nullable Class<?> resultType,
+            LeaseScope.Call body)
+            throws Throwable {
         long startNanos = System.nanoTime();
         Holds holds = new Holds(new ArrayList<>());
         Observation parent = Observation.NOOP;
@@ -102,22 +150,19 @@ final class LockedCalls implements CallLocks, RecipeSource {
                 // under the lock, is fenced, and completes before the release.
                 Hold hold = Hold.join(LeaseScope.current(), request.client(), path);
                 if (hold == null) {
-                    request.check(CallKind.CLUSTER_LOCK, transaction, path);
+                    request.check(kind, transaction, path);
                     hold = acquire(request, path, startNanos);
                     parent = hold.observation();
                 }
                 holds.all().add(hold);
             }
             holds.requireNotLost(); // a lock can be lost during the wait for the next one
-            Object result = proceed(request.call(), holds, parent);
-            Class<?> resultType = request.call().method().getReturnType();
+            Object result = proceed(body, holds, parent);
             if (result instanceof CompletionStage<?> stage) {
                 pending = true;
                 CompletableFuture<@Nullable Object> released = holds.releaseAfter(stage);
-                return resultType.isAssignableFrom(CompletableFuture.class) ? released : result;
-            }
-            if (resultType == Object.class) {
-                ResultCheck.checkValue(request.call().describe(), result);
+                Class<?> expected = resultType != null ? resultType : result.getClass();
+                return expected.isAssignableFrom(CompletableFuture.class) ? released : result;
             }
             holds.requireNotLost();
             return result;
@@ -128,12 +173,12 @@ final class LockedCalls implements CallLocks, RecipeSource {
         }
     }
 
-    /** Calls the method under its locks, with the given parent for any observations that it creates. */
-    private static @Nullable Object proceed(GuardedCall call, Holds holds, Observation parent) throws Throwable {
+    /** Runs the body under its locks, with the given parent for any observations that it creates. */
+    private static @Nullable Object proceed(LeaseScope.Call body, Holds holds, Observation parent) throws Throwable {
         LeaseScope previous = LeaseScope.swap(holds.scopeInside(LeaseScope.current()));
         try (Observation.Scope scope = parent == Observation.NOOP ? Observation.Scope.NOOP : parent.openScope()) {
             SecondLevelCache.bypassIfLocked(); // in a read-only transaction of the caller
-            return call.proceed();
+            return body.run();
         } catch (Throwable e) {
             parent.error(e);
             throw e;

@@ -4,6 +4,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.intercept.ApplicationScheduler;
+import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ReactiveCalls;
 import dev.baton.spring.intercept.UseCount;
@@ -31,14 +32,16 @@ import reactor.util.context.ContextView;
  */
 final class ReactiveLock {
     private final LockedCalls locks;
+    private final GuardedCall call;
     private final LockRequest request;
     private final BatonClient client;
     private final LockObservations observations;
     private final @Nullable LeaseScope caller = LeaseScope.current();
 
     /** Creates the lock for one call, on the caller's thread. */
-    ReactiveLock(LockedCalls locks, LockRequest request, LockObservations observations) {
+    ReactiveLock(LockedCalls locks, GuardedCall call, LockRequest request, LockObservations observations) {
         this.locks = locks;
+        this.call = call;
         this.request = request;
         this.client = request.client();
         this.observations = observations;
@@ -48,13 +51,13 @@ final class ReactiveLock {
     Object call() {
         Flux<Object> locked = Flux.deferContextual(context -> {
             if (Transactions.areAvailable()) {
-                ReactiveTransaction.check(context, request);
+                ReactiveTransaction.check(context, call, request);
             }
             // Let usingWhen manage the attempt rather than the locks themselves. If a lock were acquired during a
             // cancellation, usingWhen would drop it without releasing it.
             return Flux.usingWhen(Mono.just(new Attempt(context)), Attempt::run, Attempt::end);
         });
-        return ReactiveCalls.resultOf(request.call().method(), locked);
+        return ReactiveCalls.resultOf(call.method(), locked);
     }
 
     /**
@@ -166,11 +169,7 @@ final class ReactiveLock {
         private Flux<Object> runWith(Holds holds) {
             holds.requireNotLost(); // a lock can be lost during the wait for the next one
             return ReactiveCalls.untilLost(
-                            request.call(),
-                            holds.scopeInside(outer),
-                            users,
-                            holds.lost(),
-                            ApplicationScheduler.of(client))
+                            call, holds.scopeInside(outer), users, holds.lost(), ApplicationScheduler.of(client))
                     .contextWrite(
                             Context.of(ReactiveCalls.OBSERVATION, holds.last().observation()));
         }
@@ -192,18 +191,16 @@ final class ReactiveLock {
 
     /** Isolated in a separate class because spring-tx is optional at run time. */
     private static final class ReactiveTransaction {
-        static void check(ContextView context, LockRequest request) {
+        static void check(ContextView context, GuardedCall call, LockRequest request) {
             TransactionContext transaction = context.getOrDefault(TransactionContext.class, null);
-            if (transaction == null
-                    || !transaction.isActualTransactionActive()
-                    || TransactionState.isBegunBy(request.call())) {
+            if (transaction == null || !transaction.isActualTransactionActive() || TransactionState.isBegunBy(call)) {
                 return;
             }
             TransactionState state =
                     transaction.isCurrentTransactionReadOnly() ? TransactionState.READ_ONLY : TransactionState.OPEN;
             request.check(CallKind.REACTIVE_LOCK, state, request.paths().get(0));
-            if (TransactionState.isJoinedForWritesBy(request.call())) {
-                CallKind.JOIN.check(state, request.call().describe());
+            if (TransactionState.isJoinedForWritesBy(call)) {
+                CallKind.JOIN.check(state, call.describe());
             }
         }
     }

@@ -1,6 +1,7 @@
 /**
- * Distributed locks: {@link dev.baton.spring.annotation.ClusterLock}, and a Spring Integration {@code LockRegistry}
- * for aggregators, pollers, leader initiators and an application's own code. Each lock has a fencing token.
+ * Distributed locks: {@link dev.baton.spring.annotation.ClusterLock}, {@link dev.baton.spring.lock.LockTemplate}
+ * for the same locks in code, and a Spring Integration {@code LockRegistry}
+ * for aggregators, pollers and leader initiators. Each lock has a fencing token.
  */
 @NullMarked
 package dev.baton.spring.lock;

@@ -19,6 +19,12 @@ public enum CallKind {
     /** The same for a reactive method. It runs on another thread, where it cannot join an ended transaction. */
     REACTIVE_LOCK(REFUSE, RUN, RUN),
 
+    /** A task of {@code LockTemplate}. It has no {@code @Transactional} to read, so it counts as a read-write method. */
+    TASK(REFUSE, REFUSE, REFUSE),
+
+    /** The same if the caller already holds the lock, which makes it a {@link #JOIN}. */
+    NESTED_TASK(RUN, REFUSE, REFUSE),
+
     /** A blocking acquisition of a {@code Mutex} or another lock of the recipes. */
     MUTEX(REFUSE, RUN, REFUSE),
 
@@ -85,6 +91,9 @@ public enum CallKind {
     }
 
     private String reason(TransactionState state) {
+        if (this == TASK || this == NESTED_TASK) {
+            return reasonForTask(state);
+        }
         if (state == TransactionState.ENDED) {
             return "is used while a transaction that has ended is still bound to the thread, as in a"
                     + " @TransactionalEventListener. An update that joins it commits too late or never. Make the"
@@ -122,5 +131,23 @@ public enum CallKind {
                         + " transaction manager bean of that database, or set baton.outbox.transaction-manager.";
             default -> throw new AssertionError(this);
         };
+    }
+
+    private static String reasonForTask(TransactionState state) {
+        String problem = switch (state) {
+            case READ_ONLY ->
+                "would join a read-only transaction, which can lose its updates. Take the lock outside that"
+                        + " transaction.";
+            case ENDED ->
+                "would join a transaction that has ended, as in a transactional event listener, and its updates"
+                        + " would commit too late or never. Take the lock on another thread.";
+            default ->
+                "would run in a transaction that commits after the lock is released. Take the lock first, and begin"
+                        + " the transaction inside the task, for example with a TransactionTemplate. For several locks,"
+                        + " pass LockTemplate.keys(a, b).";
+        };
+        return problem + " If the task is independent of that transaction, suspend it around the call with a"
+                + " TransactionTemplate that has PROPAGATION_NOT_SUPPORTED; the caller then keeps its connection while"
+                + " it waits.";
     }
 }

@@ -17,6 +17,7 @@ import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.spring.intercept.LeaseScope;
+import dev.baton.spring.lock.LockTemplate;
 import dev.baton.testing.ClientPause;
 import dev.baton.testing.EmbeddedBaton;
 import jakarta.persistence.EntityManager;
@@ -191,6 +192,8 @@ abstract class FenceSuite {
     enum Style {
         JDBC,
         JPA,
+        /** Takes the lock in code, and calls a transactional service. */
+        LOCK_TEMPLATE,
         /** Reads and writes in two transactions, as a repository's {@code findById} and {@code save} do. */
         READ_ONLY_THEN_WRITE,
         /** Writes in a nested transaction. The database aborts the outer one during the pause. */
@@ -409,6 +412,11 @@ abstract class FenceSuite {
                 case JDBC -> stock.sellWithJdbc(afterRead);
                 case TOKEN_COLUMN -> stock.sellWithTokenColumn(afterRead);
                 case JPA -> stock.sellWithJpa(afterRead);
+                case LOCK_TEMPLATE ->
+                    instance.context()
+                            .getBean(LockTemplate.class)
+                            .withTimeout(Duration.ofSeconds(60))
+                            .run("stock", () -> stock.sellWithoutLock(afterRead));
                 case READ_ONLY_THEN_WRITE -> stock.locked(this::sellInTwoTransactions);
                 case REQUIRES_NEW -> stock.locked(this::sellInNestedTransaction);
             }

@@ -88,6 +88,13 @@ class Shop {
             tea.quantity--; // Hibernate flushes this change during the commit
         }
 
+        @Transactional("jpa")
+        public void sellWithoutLock(Runnable afterRead) {
+            Item tea = entities.find(Item.class, "tea");
+            afterRead.run();
+            tea.quantity--;
+        }
+
         /** The pattern that the documentation shows for applications without the automatic fence. */
         @ClusterLock(name = "stock", timeout = "60s")
         @Transactional("jdbc")

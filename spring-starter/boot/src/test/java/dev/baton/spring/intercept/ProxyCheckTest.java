@@ -177,6 +177,7 @@ class ProxyCheckTest {
                 .run(context -> assertThat(context).hasNotFailed());
         assertThat(output)
                 .contains("SelfInvocation.workTwice calls work: a call from the same object bypasses the proxy")
+                .contains("LockTemplate")
                 .doesNotContain("OverProxy.workTwice");
     }
 }

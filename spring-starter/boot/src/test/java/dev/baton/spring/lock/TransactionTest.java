@@ -94,9 +94,9 @@ class TransactionTest {
         try {
             List<Future<?>> workers = new ArrayList<>();
             for (int i = 0; i < THREADS; i++) {
-                DocumentedTransactions service = i % 2 == 0
-                        ? new DocumentedTransactions(locks(here), here, transactions, sql)
-                        : new DocumentedTransactions(locks(there), there, transactions, sql);
+                CounterService service = i % 2 == 0
+                        ? new CounterService(locks(here), here, transactions, sql)
+                        : new CounterService(locks(there), there, transactions, sql);
                 workers.add(threads.submit(() -> {
                     for (int n = 0; n < INCREMENTS; n++) {
                         transactions.executeWithoutResult(status -> {

@@ -1,9 +1,11 @@
 package dev.baton.spring.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
+import dev.baton.spring.lock.LockTemplate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,7 +48,17 @@ class OpenInViewTest {
     }
 
     @Test
-    void anApplicationWithoutALockedMethodStarts() {
-        web.run(context -> assertThat(context).hasNotFailed());
+    void anApplicationWithoutALockedMethodStartsButCannotLockInCode() {
+        web.run(context -> {
+            LockTemplate locks = context.getBean(LockTemplate.class);
+            for (int call = 0; call < 2; call++) {
+                assertThatThrownBy(() -> locks.run("account", () -> {}))
+                        .hasMessageContaining("spring.jpa.open-in-view");
+            }
+        });
+        web.withPropertyValues("spring.jpa.open-in-view=true")
+                .run(context -> assertThatThrownBy(
+                                () -> context.getBean(LockTemplate.class).run("account", () -> {}))
+                        .hasMessageContaining("there is no BatonClient"));
     }
 }

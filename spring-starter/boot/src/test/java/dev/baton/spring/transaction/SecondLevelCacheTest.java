@@ -7,6 +7,7 @@ import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.lock.BatonLockRegistry;
+import dev.baton.spring.lock.LockTemplate;
 import dev.baton.spring.queue.QueueTemplate;
 import dev.baton.testing.EmbeddedBaton;
 import jakarta.persistence.CacheRetrieveMode;
@@ -75,6 +76,7 @@ class SecondLevelCacheTest {
         Map<String, Consumer<Instance>> holders = Map.of(
                 "@ClusterLock", it -> it.teller.locked(it.store::deposit),
                 "a service under @ClusterLock", it -> it.teller.lockedWithoutTransaction(it::deposit),
+                "LockTemplate", it -> it.context.getBean(LockTemplate.class).run("account", it::deposit),
                 "@LeaderOnly", it -> it.teller.asLeader(it.store::deposit),
                 "a registry lock around a transaction", it -> it.withRegistryLock(it::deposit),
                 "a registry lock in a transaction",

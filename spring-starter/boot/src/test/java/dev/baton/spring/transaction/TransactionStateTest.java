@@ -14,6 +14,7 @@ import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.lock.BatonLockRegistry;
 import dev.baton.spring.lock.FencedRegistryLock;
+import dev.baton.spring.lock.LockTemplate;
 import dev.baton.spring.queue.QueueTemplate;
 import dev.baton.spring.shedlock.BatonLockProvider;
 import dev.baton.testing.EmbeddedBaton;
@@ -59,6 +60,9 @@ class TransactionStateTest {
             LOCKED_IN_BROKER           runs  refused  runs       runs
             NESTED                     runs  runs     refused    refused
             NESTED_READ_ONLY           runs  runs     runs       runs
+            TASK                       runs  refused  refused    refused
+            TASK_WHILE_SUSPENDED       runs  runs     runs       runs
+            NESTED_TASK                runs  runs     refused    refused
             MUTEX                      runs  refused  runs       refused
             REGISTRY                   runs  runs     runs       refused
             REGISTRY_REENTRANT         runs  runs     runs       runs
@@ -77,6 +81,9 @@ class TransactionStateTest {
         LOCKED_IN_BROKER,
         NESTED,
         NESTED_READ_ONLY,
+        TASK,
+        TASK_WHILE_SUSPENDED,
+        NESTED_TASK,
         MUTEX,
         REGISTRY,
         REGISTRY_REENTRANT,
@@ -189,22 +196,25 @@ class TransactionStateTest {
         assertThat(states).as(name).containsExactly(place.state);
         if (refused) {
             assertThat(failures.get(0)).as(name).isInstanceOf(IllegalStateException.class);
+            boolean isTask = call == Call.TASK || call == Call.NESTED_TASK;
             assertThat(failures.get(0).getMessage())
                     .as(name)
                     .containsPattern(
                             switch (place.state) {
-                                case ENDED -> "@Async.*REQUIRES_NEW.*NOT_SUPPORTED";
+                                case ENDED -> (isTask ? "another thread" : "@Async.*REQUIRES_NEW") + ".*NOT_SUPPORTED";
                                 case READ_ONLY -> "would join a read-only transaction";
                                 default -> "begins? the transaction";
-                            });
+                            })
+                    .matches(message -> !(isTask && message.contains("@")), "advises no annotation for a task");
             assertThat(store.committedBalance()).as(name).isEqualTo(before);
             return;
         }
         assertThat(failures.get(0)).as(name).isNull();
         switch (call) {
-            case LOCKED, LOCKED_IN_NEW_TRANSACTION, LOCKED_AND_SUSPENDING ->
+            case LOCKED, LOCKED_IN_NEW_TRANSACTION, LOCKED_AND_SUSPENDING, TASK, TASK_WHILE_SUSPENDED ->
                 assertThat(committedOnReturn).as(name).hasValue(1);
-            case NESTED, LEADER -> assertThat(store.committedBalance()).as(name).isEqualTo(before + 1);
+            case NESTED, NESTED_TASK, LEADER ->
+                assertThat(store.committedBalance()).as(name).isEqualTo(before + 1);
             default -> assertThat(store.committedBalance()).as(name).isEqualTo(before);
         }
     }
@@ -212,7 +222,7 @@ class TransactionStateTest {
     /** Takes the lock that a nested call expects its caller to hold. */
     private void around(Call call, Runnable work) {
         switch (call) {
-            case NESTED, NESTED_READ_ONLY -> teller.lockedWithoutTransaction(work);
+            case NESTED, NESTED_READ_ONLY, NESTED_TASK -> teller.lockedWithoutTransaction(work);
             case REGISTRY_REENTRANT -> withRegistryLock(work);
             default -> work.run();
         }
@@ -227,6 +237,8 @@ class TransactionStateTest {
             case LOCKED_AND_SUSPENDING -> teller.lockedAndSuspending(() -> joined(store::deposit));
             case LOCKED_IN_OTHER_MANAGER -> teller.lockedInReports(() -> {});
             case LOCKED_IN_BROKER -> teller.lockedInBroker(() -> {});
+            case TASK, NESTED_TASK -> context.getBean(LockTemplate.class).run("account", () -> joined(store::deposit));
+            case TASK_WHILE_SUSPENDED -> with(TransactionDefinition.PROPAGATION_NOT_SUPPORTED, () -> make(Call.TASK));
             case MUTEX -> {
                 Lock mutex =
                         Mutex.on(context.getBean(BatonClient.class), "/mutex").asJavaLock();

@@ -38,7 +38,7 @@ class SnippetsTest {
                 "**/OutboxSuite.java | docs/how-to/use-an-outbox.md",
                 "**/LedgerWorker.java | docs/explanations/sessions-and-leases.md",
                 "**/DocumentedAnnotations.java | docs/spring/README.md",
-                "**/Documented{BusyLock,Transfers,Transactions}.java | docs/spring/locks.md",
+                "**/{DocumentedBusyLock,DocumentedTransfers,LockTemplateTest}.java | docs/spring/locks.md",
                 "**/DocumentedJobs.java | docs/spring/jobs.md",
                 "**/DocumentedBeans.java | docs/spring/leadership.md",
                 "**/LeaderEventsTest.java | docs/spring/migrate-from-spring-integration.md",

@@ -4,6 +4,12 @@ package dev.baton.spring.interop.features;
 interface Orders {
     default void ship(long id, long fencingToken) {}
 
+    default long customerOf(long id) {
+        return 0;
+    }
+
+    default void payFromCredit(long id) {}
+
     default void sendInvoices() {}
 
     default void deleteOld() {}

@@ -9,10 +9,12 @@ import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.ClusterScheduled;
 import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.spring.annotation.LeaderOnly;
+import dev.baton.spring.lock.LockTemplate;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionOperations;
 
 /**
  * Implements the features that the documentation compares, using Baton, in no more lines than {@link WithRedisson} and
@@ -20,10 +22,14 @@ import org.springframework.transaction.annotation.Transactional;
  */
 class WithBaton {
     private final BatonClient client;
+    private final LockTemplate locks;
+    private final TransactionOperations transactions;
     private final Orders orders;
 
-    WithBaton(BatonClient client, Orders orders) {
+    WithBaton(BatonClient client, LockTemplate locks, TransactionOperations transactions, Orders orders) {
         this.client = client;
+        this.locks = locks;
+        this.transactions = transactions;
         this.orders = orders;
     }
 
@@ -34,6 +40,13 @@ class WithBaton {
         orders.ship(id, CurrentLease.fencingToken());
     }
     // end::lock[]
+
+    // tag::inTransaction[]
+    public void pay(long id) { // no longer @Transactional
+        long customer = orders.customerOf(id);
+        locks.run("customers", customer, () -> transactions.executeWithoutResult(status -> orders.payFromCredit(id)));
+    }
+    // end::inTransaction[]
 
     // tag::oneInstance[]
     @LeaderOnly("invoices")

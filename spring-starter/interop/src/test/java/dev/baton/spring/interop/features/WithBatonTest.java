@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
+import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.job.BatonJobAutoConfiguration;
 import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
+import dev.baton.spring.lock.LockTemplate;
 import dev.baton.testing.BatonTest;
 import dev.baton.testing.ConnectString;
 import java.time.Duration;
@@ -20,6 +22,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.transaction.support.TransactionOperations;
 
 /** Runs the Baton code that the documentation shows. */
 @BatonTest
@@ -35,6 +38,12 @@ class WithBatonTest {
         public void ship(long id, long fencingToken) {
             assertThat(fencingToken).isPositive();
             calls.add("ship " + id);
+        }
+
+        @Override
+        public void payFromCredit(long id) {
+            CurrentLease.get().requireHeld();
+            calls.add("pay " + id);
         }
 
         @Override
@@ -70,7 +79,8 @@ class WithBatonTest {
     @Test
     void theRecipesWork(BatonClient client) throws InterruptedException {
         Recorder orders = new Recorder();
-        WithBaton page = new WithBaton(client, orders);
+        WithBaton page =
+                new WithBaton(client, LockTemplate.withoutLocks(), TransactionOperations.withoutTransaction(), orders);
         page.semaphore();
         assertThat(orders.calls).containsExactly("label");
         page.setting();
@@ -86,12 +96,19 @@ class WithBatonTest {
                     .addFirst(new MapPropertySource(
                             "test", Map.of("baton.connect-string", servers, "baton.scope", "shop")));
             context.register(Application.class);
-            context.registerBean(WithBaton.class, () -> new WithBaton(context.getBean(BatonClient.class), orders));
+            context.registerBean(
+                    WithBaton.class,
+                    () -> new WithBaton(
+                            context.getBean(BatonClient.class),
+                            context.getBean(LockTemplate.class),
+                            TransactionOperations.withoutTransaction(),
+                            orders));
             context.refresh();
             WithBaton page = context.getBean(WithBaton.class);
             page.ship(7);
+            page.pay(8);
             page.deleteOldOrders();
-            assertThat(orders.calls).containsExactly("ship 7", "delete");
+            assertThat(orders.calls).containsExactly("ship 7", "pay 8", "delete");
             await("the leadership").atMost(PATIENCE).until(() -> {
                 page.sendInvoices();
                 return orders.calls.contains("invoices");

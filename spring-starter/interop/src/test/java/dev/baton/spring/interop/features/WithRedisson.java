@@ -9,6 +9,7 @@ import org.redisson.api.RSemaphore;
 import org.redisson.api.RedissonClient;
 import org.redisson.api.listener.SetObjectListener;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Implements the features that the documentation compares, using Redisson, in as few lines as possible. */
@@ -37,6 +38,19 @@ class WithRedisson {
         }
     }
     // end::lock[]
+
+    // tag::inTransaction[]
+    @Transactional
+    public void pay(long id) {
+        RLock lock = redisson.getLock("customers:" + orders.customerOf(id));
+        lock.lock();
+        try {
+            orders.payFromCredit(id);
+        } finally {
+            lock.unlock(); // before the commit
+        }
+    }
+    // end::inTransaction[]
 
     // tag::oneInstance[]
     @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)

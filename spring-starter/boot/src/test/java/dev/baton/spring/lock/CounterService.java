@@ -9,14 +9,14 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The example methods from {@code docs/spring/locks.md}. {@code TransactionTest} runs them. */
-class DocumentedTransactions {
+/** The ways to combine a lock of the registry or the recipes with a transaction. {@code TransactionTest} runs them. */
+class CounterService {
     private final BatonLockRegistry locks;
     private final BatonClient client;
     private final TransactionTemplate transactions;
     private final JdbcTemplate database;
 
-    DocumentedTransactions(
+    CounterService(
             BatonLockRegistry locks, BatonClient client, TransactionTemplate transactions, JdbcTemplate database) {
         this.locks = locks;
         this.client = client;
@@ -24,7 +24,6 @@ class DocumentedTransactions {
         this.database = database;
     }
 
-    // tag::page[]
     @Transactional
     public void addOneWithRegistry() {
         Lock lock = locks.obtain("counter");
@@ -41,7 +40,6 @@ class DocumentedTransactions {
             transactions.executeWithoutResult(status -> write(read() + 1)); // commits before the release
         }
     }
-    // end::page[]
 
     private int read() {
         Integer amount = database.queryForObject("select amount from counter", Integer.class);
