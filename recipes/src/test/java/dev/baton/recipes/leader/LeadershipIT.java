@@ -299,8 +299,9 @@ class LeadershipIT extends RecipeSuite {
 
         // This time the leadership ends during its suspension, which is no second reason to stop.
         timeOutSession(link, client);
-        Leadership second = await().atMost(LIMIT)
-                .until(() -> latch.leadership().filter(Leadership::isHeld).orElse(first), now -> now != first);
+        await().atMost(LIMIT).until(() -> calls.size() == 5);
+        Leadership second = latch.leadership().orElseThrow();
+        assertThat(second).isNotSameAs(first);
         get(latch.closeAsync());
         assertThat(calls)
                 .containsExactly(
