@@ -12,7 +12,7 @@ public interface ItemHandler<T> {
      * exception, the attempt has {@linkplain WorkItem#fail failed}, and the item is retried after a backoff or becomes
      * a dead letter. If a {@linkplain WorkQueueConsumer#close(java.time.Duration) shutdown} interrupts it, the item is
      * released either way, because the work may be incomplete. The same goes for a handler that returns after
-     * {@link WorkItem#isHeld()} was false when it last checked.
+     * {@link WorkItem#isHeld()} has been false, even if the session survives.
      *
      * <p>The consumer calls this method on its own threads, up to the configured number of calls at a time. It may
      * block, and it may settle the item itself, for example with {@link WorkItem#postpone}. Do not close the item, as

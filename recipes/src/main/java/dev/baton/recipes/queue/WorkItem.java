@@ -181,11 +181,13 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
             return Duration.ZERO;
         }
         long nanos = lease.remainingNanos();
-        reportedLapse = nanos == 0;
+        if (nanos == 0) {
+            reportedLapse = true; // for good, because a later check may only be that of the commit of partial work
+        }
         return Duration.ofNanos(nanos);
     }
 
-    /** Returns whether the application's latest check found that the session lease had run out. */
+    /** Returns whether the application has ever been told that the session lease had run out. */
     boolean hasReportedLapse() {
         return reportedLapse;
     }

@@ -59,11 +59,11 @@ class WorkQueueConsumerIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(calm = true)
     @Tag("extended")
-    void onlyAHandlerThatGaveUpWithItsLeaseGetsTheItemAgain(BackEnd kind) throws Exception {
+    void onlyAHandlerThatHasSeenItsLeaseRunOutGetsTheItemAgain(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, SESSION_TO_SUSPEND);
         WorkQueue<String> queue = closing(WorkQueue.on(client, path, DataCodec.utf8()));
-        queue.putAll(List.of("gives up", "waits", "never asks"));
+        queue.putAll(List.of("gives up", "asks again", "never asks"));
         Queue<String> deliveries = new ConcurrentLinkedQueue<>();
         CountDownLatch leaseEnded = new CountDownLatch(1);
         CountDownLatch asked = new CountDownLatch(2);
@@ -75,8 +75,8 @@ class WorkQueueConsumerIT extends RecipeSuite {
                 asked.countDown();
             }
             leaseRenewed.await();
-            if (item.value().equals("waits")) {
-                item.requireHeld();
+            if (item.value().equals("asks again")) {
+                item.requireHeld(); // as Spring's check does before it commits the partial work
             }
         }));
         await().atMost(LIMIT).until(() -> deliveries.size() == 3);
@@ -91,7 +91,8 @@ class WorkQueueConsumerIT extends RecipeSuite {
 
         awaitChildren(kind, path, 0);
         assertThat(client.sessionId()).isEqualTo(session);
-        assertThat(deliveries).containsExactlyInAnyOrder("gives up 1", "waits 1", "never asks 1", "gives up 1");
+        assertThat(deliveries)
+                .containsExactlyInAnyOrder("gives up 1", "asks again 1", "never asks 1", "gives up 1", "asks again 1");
     }
 
     /** The consumer has one thread, and still processes the items behind the one that always fails. */
