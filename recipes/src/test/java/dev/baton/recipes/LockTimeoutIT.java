@@ -57,7 +57,7 @@ class LockTimeoutIT extends RecipeSuite {
         closing(DistributedSemaphore.on(other, path + "/permits", 1, billing).acquire(LIMIT));
         BatonClient client = client(on);
 
-        String expected = "held by billing/pod-7 on host .* for at least \\d+ ms, 1 other is waiting";
+        String expected = "held by billing/pod-7 on host .* for at least \\d+ ms, 1 other is waiting.*crashed";
         assertTimesOut(() -> Mutex.on(client, path + "/lock").acquire(SOON), expected);
         assertTimesOut(
                 () -> DistributedSemaphore.on(client, path + "/permits", 1).acquire(SOON),
@@ -71,13 +71,14 @@ class LockTimeoutIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(simulated = false)
+    @Tag("extended")
     void suspectsACrashOnlyOfAnotherProcessThatWasFirstThroughout(BackEnd on) throws Exception {
         BatonClient other = client(on);
         BatonClient client = client(on);
         LockHandle first = Mutex.on(other, path + "/lock").acquire(LIMIT);
         closing(DistributedSemaphore.on(other, path + "/permits", 1).acquire(LIMIT));
 
-        String crash = "may have crashed.* about one session timeout \\(\\w+\\) after the crash";
+        String crash = "may have crashed.* about one session timeout \\(\\w+ for this client\\) after the crash";
         assertTimesOut(() -> Mutex.on(client, path + "/lock").acquire(SOON), crash);
         assertTimesOut(() -> CohortLock.of(Mutex.on(client, path + "/lock"), 8).acquire(SOON), crash);
         assertTimesOut(

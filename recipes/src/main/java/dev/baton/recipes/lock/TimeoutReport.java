@@ -55,8 +55,9 @@ record TimeoutReport(String text, boolean isBusy) {
         String advice(BatonClient client, @Nullable Duration waited, String otherwise) {
             Duration session = client.sessionTimeout();
             return isForeign && waited != null && waited.compareTo(session) < 0
-                    ? "; that process may have crashed, in which case the lock is free about one session timeout ("
-                            + Durations.format(session) + ") after the crash; retry, or raise the timeout"
+                    ? "; that process is slow or may have crashed, in which case the lock is free about one session timeout ("
+                            + Durations.format(session)
+                            + " for this client) after the crash; retry, or raise the timeout"
                     : otherwise;
         }
     }
