@@ -4,11 +4,13 @@ import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.spring.annotation.LockNotAcquiredException;
 import dev.baton.spring.intercept.LeaseScope;
+import dev.baton.spring.intercept.ResultCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Threads:</b> the calling thread waits for the lock and runs the task, which can get its fencing token from
  *       {@link CurrentLease}. Whatever the task throws reaches the caller unchanged.
  *   <li><b>Futures:</b> if the task of {@code call} returns a {@code CompletionStage}, the lock is held until that
- *       completes. Other deferred results, such as a {@code Mono} or a {@code Stream}, cause an
+ *       completes, but transactions on other threads are not fenced. Other deferred results, such as a {@code Mono} or a {@code Stream}, cause an
  *       {@link IllegalStateException}. {@code run} and {@code tryRun} see no result, so their task must finish its
  *       work before it returns.
  * </ul>
@@ -76,7 +78,7 @@ public class LockTemplate {
         this.timeout = timeout;
     }
 
-    /** Returns a stub for unit tests, which checks names and keys, and runs each task without locking anything. */
+    /** Returns a stub for unit tests, which checks names, keys and results, and runs each task without locking anything. */
     public static LockTemplate withoutLocks() {
         return new LockTemplate((locks, timeout, task) -> task.run(), null);
     }
@@ -123,7 +125,16 @@ public class LockTemplate {
      */
     public <T extends @Nullable Object, E extends Exception> T callChecked(
             String name, Object key, CheckedTask<T, E> task) throws E {
-        return this.<T, E>invoke(name, key, DEFAULT_TIMEOUT, task::call);
+        return this.<T, E>invoke(name, key, DEFAULT_TIMEOUT, () -> {
+            T result = task.call();
+            if (!(result instanceof CompletionStage)) {
+                ResultCheck.checkValue(
+                        "the task under the lock " + name,
+                        result,
+                        "Return the finished result, or a CompletableFuture, for example from Mono.toFuture().");
+            }
+            return result;
+        });
     }
 
     /** Like {@link #callChecked(String, Object, CheckedTask)}, for a lock without a key. */
@@ -146,7 +157,8 @@ public class LockTemplate {
     }
 
     /**
-     * Runs a task unless the lock for a key is busy. Waits for another holder only {@link #withTimeout}.
+     * Runs a task unless the lock for a key is busy. Waits for another holder only {@link #withTimeout}, but
+     * always waits up to {@code baton.operation-timeout} for the server's reply.
      *
      * @return false if the task did not run because another caller held the lock
      * @throws LockNotAcquiredException if the servers are unavailable, or if the task itself throws it

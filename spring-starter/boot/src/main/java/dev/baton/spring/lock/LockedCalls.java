@@ -7,12 +7,14 @@ import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockListener;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.Mutex;
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.CallLocks;
 import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ResultCheck;
 import dev.baton.spring.recipes.RecipeSource;
 import dev.baton.spring.transaction.CallKind;
+import dev.baton.spring.transaction.EmptyTransaction;
 import dev.baton.spring.transaction.OpenInView;
 import dev.baton.spring.transaction.SecondLevelCache;
 import dev.baton.spring.transaction.TransactionState;
@@ -81,10 +83,8 @@ final class LockedCalls implements CallLocks, RecipeSource {
     @Nullable
     Object invokeTask(LeaseScope.Call task, List<String> paths, Duration timeout, LockOptions.Layout layout)
             throws Throwable {
-        // Not at startup, because every application has the template, whether it uses it or not.
         if (!openInViewChecked) {
-            OpenInView.requireExplicit(factory);
-            openInViewChecked = true;
+            checkOpenInView();
         }
         if (paths.isEmpty()) {
             return task.run();
@@ -92,16 +92,18 @@ final class LockedCalls implements CallLocks, RecipeSource {
         LockRequest request = request("the task", paths, timeout, layout);
         TransactionState transaction = TransactionState.outsideTests();
         request.check(CallKind.NESTED_TASK, transaction, request.paths().get(0));
-        return invokeOnThisThread(request, CallKind.TASK, transaction, null, () -> {
-            Object result = task.run();
-            if (!(result instanceof CompletionStage)) {
-                ResultCheck.checkValue(
-                        "the task under the lock " + request.paths().get(0),
-                        result,
-                        "Return the finished result, or a CompletableFuture, for example from Mono.toFuture().");
-            }
-            return result;
-        });
+        return invokeOnThisThread(request, CallKind.TASK, transaction, null, task);
+    }
+
+    /** Checks at the first call, because every application has the template, whether it uses it or not. */
+    private void checkOpenInView() {
+        try {
+            OpenInView.requireExplicit(factory);
+            openInViewChecked = true;
+        } catch (BatonConfigurationException e) {
+            throw new IllegalStateException(
+                    e.getMessage() + ". " + e.action(), e); // only startup would print the action
+        }
     }
 
     private LockRequest request(String subject, List<String> paths, Duration timeout, LockOptions.Layout layout) {
@@ -143,6 +145,7 @@ final class LockedCalls implements CallLocks, RecipeSource {
         long startNanos = System.nanoTime();
         Holds holds = new Holds(new ArrayList<>());
         Observation parent = Observation.NOOP;
+        boolean acquired = false;
         boolean pending = false;
         try {
             for (String path : request.paths()) {
@@ -153,11 +156,12 @@ final class LockedCalls implements CallLocks, RecipeSource {
                     request.check(kind, transaction, path);
                     hold = acquire(request, path, startNanos);
                     parent = hold.observation();
+                    acquired = true;
                 }
                 holds.all().add(hold);
             }
             holds.requireNotLost(); // a lock can be lost during the wait for the next one
-            Object result = proceed(body, holds, parent);
+            Object result = proceed(acquired ? () -> EmptyTransaction.runOutside(body) : body, holds, parent);
             if (result instanceof CompletionStage<?> stage) {
                 pending = true;
                 CompletableFuture<@Nullable Object> released = holds.releaseAfter(stage);

@@ -21,10 +21,10 @@ public final class OpenInView {
             throw new BatonConfigurationException(
                     PROPERTY,
                     null,
-                    "it is enabled by default, so a locked method reuses the entities that its web request has loaded"
+                    "it is enabled by default, so locked code reuses the entities that its web request has loaded"
                             + " before the lock, and can overwrite another holder's update",
                     "Set " + PROPERTY + "=false. If you need it, set it to true, and call EntityManager.refresh on the"
-                            + " entities that a locked method uses.");
+                            + " entities that you use under a lock.");
         }
         if (!Boolean.parseBoolean(value)) {
             AotBuild.refuseLateProperty(PROPERTY, value);

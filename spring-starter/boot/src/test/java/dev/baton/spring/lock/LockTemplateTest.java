@@ -264,7 +264,9 @@ class LockTemplateTest {
         for (Object lazy : List.of(Mono.just(1), Stream.of(1), new FutureTask<>(() -> 1))) {
             assertThatIllegalStateException()
                     .isThrownBy(() -> locks.call("lazy", 1, () -> lazy))
-                    .withMessageContainingAll("/shop/locks/lazy:1", "CompletableFuture");
+                    .withMessageContainingAll("the lock lazy", "CompletableFuture");
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> LockTemplate.withoutLocks().call("lazy", () -> lazy));
         }
         assertThat(isFree("lazy", 1)).isTrue();
     }

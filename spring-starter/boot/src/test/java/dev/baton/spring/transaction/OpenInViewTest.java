@@ -53,7 +53,7 @@ class OpenInViewTest {
             LockTemplate locks = context.getBean(LockTemplate.class);
             for (int call = 0; call < 2; call++) {
                 assertThatThrownBy(() -> locks.run("account", () -> {}))
-                        .hasMessageContaining("spring.jpa.open-in-view");
+                        .hasMessageContaining("Set spring.jpa.open-in-view=false");
             }
         });
         web.withPropertyValues("spring.jpa.open-in-view=true")

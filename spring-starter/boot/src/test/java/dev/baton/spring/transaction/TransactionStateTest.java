@@ -18,6 +18,7 @@ import dev.baton.spring.lock.LockTemplate;
 import dev.baton.spring.queue.QueueTemplate;
 import dev.baton.spring.shedlock.BatonLockProvider;
 import dev.baton.testing.EmbeddedBaton;
+import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -322,6 +324,33 @@ class TransactionStateTest {
                 () -> assertThatIllegalStateException()
                         .isThrownBy(() -> teller.locked(store::deposit))
                         .withMessageContaining("would commit after the lock")));
+    }
+
+    /** Spring shares one entity manager throughout such a scope, although it has no transaction. */
+    @ParameterizedTest
+    @ValueSource(ints = {TransactionDefinition.PROPAGATION_NOT_SUPPORTED, TransactionDefinition.PROPAGATION_SUPPORTS})
+    void aHolderDoesNotSeeWhatItsCallerLoadedWithoutATransaction(int propagation) {
+        start("jpa");
+        LockTemplate locks = context.getBean(LockTemplate.class);
+        EntityManager shared = SharedEntityManagerCreator.createSharedEntityManager(entities);
+        List<Consumer<Runnable>> holders =
+                List.of(work -> locks.run("account", work), teller::lockedWithoutTransaction);
+        for (Consumer<Runnable> holder : holders) {
+            with(propagation, () -> {
+                Bank.Account early = shared.find(Bank.Account.class, 1);
+                joined(store::deposit);
+                holder.accept(() -> {
+                    assertThat(shared.find(Bank.Account.class, 1).balance).isEqualTo(early.balance + 1);
+                    with(propagation, () -> {
+                        Bank.Account own = shared.find(Bank.Account.class, 1);
+                        holder.accept(() -> assertThat(shared.find(Bank.Account.class, 1))
+                                .as("loaded under the same lock")
+                                .isSameAs(own));
+                    });
+                });
+                assertThat(shared.contains(early)).as("after the lock").isTrue();
+            });
+        }
     }
 
     @Test
