@@ -8,8 +8,6 @@ import dev.baton.recipes.DistributedLease;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockLostException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
@@ -428,12 +426,7 @@ public final class JdbcFence {
      * Hashes the path, because it may be too long for a key and must not be compared with a case-insensitive collation.
      */
     private static String idOf(ExclusiveHold hold) {
-        try {
-            byte[] path = hold.serverPath().getBytes(StandardCharsets.UTF_8);
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(path));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-        }
+        return HexFormat.of().formatHex(Table.sha256(hold.serverPath().getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns a human-readable path for anyone who inspects the table. */

@@ -10,6 +10,7 @@ import dev.baton.recipes.queue.WorkQueueOptions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,14 +35,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Every committed item reaches its queue, in no particular order. It may do so twice if a relay crashes, loses the
  * ensemble or loses the database between the put and the removal of the row.
  *
- * <p>Once a relay has found the table, {@link #put} writes to that table whatever the connection's current schema is,
- * and rejects a connection to another database. With a schema for each tenant, the tenants therefore share one table.
+ * <p>Delayed items and {@linkplain #schedule(Connection, String, String, byte[], Instant) tasks} wait in a second table
+ * until they are due. They count neither toward the size limit of their queue nor toward the {@link OutboxStatus}.
+ *
+ * <p>Once a relay has found the tables, all calls write to them whatever the connection's current schema is, and reject
+ * a connection to another database. With a schema for each tenant, the tenants therefore share the tables and the keys.
  *
  * <p>The supported databases are those of {@link JdbcFence}. Instances are thread-safe.
  */
 public final class JdbcOutbox {
     /** The {@code retry_at} of a row that has never failed, which sorts before all retries. */
     static final long NEW_ROW = 0;
+
+    /** The columns that an INSERT sets. */
+    static final String COLUMNS = "(chroot, queue_path, payload, trace_context, created_at, retry_at)";
 
     private static final int PATH_COLUMN_LENGTH = 500;
     private static final int TRACE_COLUMN_LENGTH = 512;
@@ -78,7 +85,10 @@ public final class JdbcOutbox {
         this.chroot = RecipeContext.of(client).serverPath("/");
     }
 
-    /** Returns the outbox in the table {@code baton_outbox}. Uses neither the database nor the ensemble. */
+    /**
+     * Returns the outbox in the tables {@code baton_outbox} and {@code baton_outbox_tasks}. Uses neither the database nor
+     * the ensemble.
+     */
     public static JdbcOutbox on(BatonClient client, DataSource database) {
         return new JdbcOutbox(
                 client,
@@ -90,9 +100,10 @@ public final class JdbcOutbox {
     }
 
     /**
-     * Returns an outbox that uses a different table. Applications that share a table must use the same ensemble.
+     * Returns an outbox that uses different tables. Applications that share them must use the same ensemble.
      *
-     * @param name an unquoted table name, optionally qualified with a schema
+     * @param name an unquoted table name, optionally qualified with a schema. The table of the tasks gets the
+     *     suffix {@code _tasks}
      * @throws IllegalArgumentException if the name has any other form
      */
     public JdbcOutbox withTable(String name) {
@@ -102,7 +113,7 @@ public final class JdbcOutbox {
 
     /**
      * Returns an outbox whose relay polls at a different interval. Polling finds the rows that a crashed instance has
-     * left, and those that wait for a retry.
+     * left, those that wait for a retry, and the tasks of other instances.
      *
      * @param interval between 10 milliseconds and one day; the default is one second
      */
@@ -126,12 +137,17 @@ public final class JdbcOutbox {
         return table.name();
     }
 
+    /** Returns the name of the table in which tasks and delayed items wait. */
+    public String taskTable() {
+        return new TaskTable(table, chroot).table().name();
+    }
+
     /**
-     * Creates the table if it does not exist. To create it with a migration tool instead, copy the script for your
+     * Creates the tables if they do not exist. To create them with a migration tool instead, copy the script for your
      * database from this jar: {@code dev/baton/bindings/jdbc/outbox-postgresql.sql}, {@code outbox-mysql.sql} or
      * {@code outbox-h2.sql}.
      */
-    public void createTable() throws SQLException {
+    public void createTables() throws SQLException {
         table.create(database);
     }
 
@@ -153,31 +169,97 @@ public final class JdbcOutbox {
     /**
      * Like {@link #put(Connection, String, byte[])}, but with a delay and a trace context.
      *
-     * @param delay how long after this call consumers may receive the item; see {@link WorkQueue#put(Object, Duration)}
+     * @param delay how long after this call a relay may put the item. Until then, it waits like a task without a key
      * @param traceContext empty if there is none; see {@link WorkQueueOptions#withTraceContext}
      */
     public void put(Connection connection, String queue, byte[] item, Duration delay, String traceContext)
             throws SQLException {
-        // Check the length here, because MySQL would truncate the path unless it is in strict mode.
+        checkItem(queue, item);
+        if (Arguments.notNegative("delay", delay).isZero()) {
+            Table target = tableFor(connection, queue);
+            target.execute(
+                    connection,
+                    "INSERT INTO " + target + " " + COLUMNS + " VALUES (?, ?, ?, ?, ?, ?)",
+                    chroot,
+                    queue,
+                    item,
+                    storable(traceContext),
+                    System.currentTimeMillis(),
+                    NEW_ROW);
+        } else {
+            Instant time = Instant.now().plusNanos(TimeUnit.NANOSECONDS.convert(delay)); // saturates at 292 years
+            tasksFor(connection, queue)
+                    .schedule(connection, queue, TaskTable.NO_KEY, item, storable(traceContext), time);
+        }
+    }
+
+    /**
+     * Writes a task in the connection's transaction: an item that a relay puts at a given time, and never earlier by
+     * that relay's clock. It replaces the waiting task with the same queue and key. If that task has already been moved
+     * to the outbox, both run. Sends no request to the ensemble. Call {@link OutboxRelay#wakeUp} after the commit if the
+     * task may be due before the next poll.
+     *
+     * <p>If another open transaction has scheduled or cancelled the key, this call waits for it. Above {@code
+     * READ_COMMITTED}, it may then fail with a serialization error. The other parameters and exceptions are those of
+     * {@link #put(Connection, String, byte[])}.
+     *
+     * @param key identifies the task in its queue, and is compared exactly
+     * @param time when the task is due; a time in the past means now
+     * @throws IllegalArgumentException if the key is empty, is longer than 500 characters, or contains U+0000. The
+     *     transaction remains usable
+     */
+    public void schedule(Connection connection, String queue, String key, byte[] item, Instant time)
+            throws SQLException {
+        schedule(connection, queue, key, item, time, "");
+    }
+
+    /** Like {@link #schedule(Connection, String, String, byte[], Instant)}, but with a trace context. */
+    public void schedule(
+            Connection connection, String queue, String key, byte[] item, Instant time, String traceContext)
+            throws SQLException {
+        checkItem(queue, item);
+        TaskTable.checkKey(key);
+        tasksFor(connection, queue).schedule(connection, queue, key, item, storable(traceContext), time);
+    }
+
+    /**
+     * Removes a waiting task in the connection's transaction. Sends no request to the ensemble. It waits and fails like
+     * {@link #schedule(Connection, String, String, byte[], Instant)}.
+     *
+     * @return true if a task was removed; once the transaction commits, that task never runs. False if there is none,
+     *     or if it was due and has already been moved to the outbox
+     */
+    public boolean cancel(Connection connection, String queue, String key) throws SQLException {
+        checkPath(queue);
+        TaskTable.checkKey(key);
+        return tasksFor(connection, queue).cancel(connection, queue, key);
+    }
+
+    /** Checks the length here, because MySQL would truncate the path unless it is in strict mode. */
+    private static void checkPath(String queue) {
         Arguments.between("the length of the path", Arguments.path(queue).length(), 1, PATH_COLUMN_LENGTH);
+    }
+
+    private void checkItem(String queue, byte[] item) {
+        checkPath(queue);
         int frameBytes = RecipeContext.of(client).maxFrameBytes();
         int maxBytes = frameBytes - Math.min(FRAME_RESERVE_BYTES, frameBytes / 2);
         if (item.length > maxBytes) {
             throw new RequestTooLargeException(new ErrorContext("put", queue, 0), item.length, maxBytes);
         }
+    }
+
+    private static String storable(String traceContext) {
+        return traceContext.length() > TRACE_COLUMN_LENGTH ? "" : traceContext; // the queue would omit it too
+    }
+
+    private Table tableFor(Connection connection, String queue) throws SQLException {
         OutboxRelay started = relay.get();
-        Table target = started == null ? table : started.tableFor(connection, queue);
-        target.execute(
-                connection,
-                "INSERT INTO " + target + " (chroot, queue_path, payload, trace_context, delay_millis, created_at,"
-                        + " retry_at) VALUES (?, ?, ?, ?, ?, ?, ?)",
-                chroot,
-                queue,
-                item,
-                traceContext.length() > TRACE_COLUMN_LENGTH ? "" : traceContext, // the queue would omit it too
-                TimeUnit.MILLISECONDS.convert(Arguments.notNegative("delay", delay)),
-                System.currentTimeMillis(),
-                NEW_ROW);
+        return started == null ? table : started.tableFor(connection, queue);
+    }
+
+    private TaskTable tasksFor(Connection connection, String queue) throws SQLException {
+        return new TaskTable(tableFor(connection, queue), chroot);
     }
 
     /**

@@ -10,7 +10,6 @@ import dev.baton.recipes.queue.WorkQueue;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,10 +36,17 @@ import org.jspecify.annotations.Nullable;
  * rows until the transaction ends. A relay uses at most one connection, and locks no rows while its client is
  * disconnected. If a put fails, for example because the queue is full, the row stays and is retried with a backoff of
  * up to 30 seconds. Such rows hold up neither new rows nor those of other queues.
+ *
+ * <p>In a second transaction, which never waits for the ensemble, the relay moves due tasks and delayed items to the
+ * outbox. It checks for them at each poll, after a {@linkplain #wakeUp wake-up}, and at the next due time that it has
+ * seen, but at most every 50 milliseconds.
  */
 public final class OutboxRelay implements AutoCloseable {
     /** Also bounds the memory of a batch, since each item fits into a frame. */
     private static final int BATCH_ROWS = 50;
+
+    /** Keeps a stream of commits or of due times from adding a transaction each. */
+    private static final long CHECK_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final int QUEUES_MAX = 100;
     private static final long BACKOFF_MILLIS_MIN = 500;
@@ -54,6 +61,11 @@ public final class OutboxRelay implements AutoCloseable {
     private final FailureLog failures;
     private final Thread thread = new Thread(this::run, "baton-outbox");
     private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
+    private final long checkGapNanos;
+
+    /** Whether there has been a wake-up since the last check for tasks. A busy relay does not read {@link #wakeUps}. */
+    private volatile boolean woken;
+
     private volatile boolean closing;
     private volatile boolean stopped;
     private volatile Optional<OutboxStatus> status = Optional.empty();
@@ -75,37 +87,50 @@ public final class OutboxRelay implements AutoCloseable {
     private Table table;
     private final Map<String, WorkQueue<byte[]>> queues = new HashMap<>();
     private String traceOfPut = "";
-    private long nextStatusNanos = System.nanoTime();
-    private long nextRetriesNanos = System.nanoTime();
+    private long nextPollNanos = System.nanoTime();
+    private long nextCheckNanos = nextPollNanos;
+    private long earliestCheckNanos = nextPollNanos;
+    private long nextPassNanos = nextPollNanos;
+    private boolean passWanted;
+    private @Nullable RetryPass pass;
     private boolean moreRows;
 
-    /** The queues whose retries have failed in this pass. Their backlog is skipped, to get to that of other queues. */
-    private final Set<String> refusing = new HashSet<>();
-
     @SuppressWarnings("ArrayRecordComponent") // rows are never compared
-    private record Row(
-            long id, String queue, byte[] item, String trace, long delayMillis, long createdMillis, boolean isNew) {
-        static final String COLUMNS = "id, queue_path, payload, trace_context, delay_millis, created_at, retry_at";
+    private record Row(long id, String queue, byte[] item, String trace, long retryAt) {
+        static final String COLUMNS = "id, queue_path, payload, trace_context, retry_at";
 
         static Row read(ResultSet row) throws SQLException {
-            return new Row(
-                    row.getLong(1),
-                    row.getString(2),
-                    row.getBytes(3),
-                    row.getString(4),
-                    row.getLong(5),
-                    row.getLong(6),
-                    row.getLong(7) == JdbcOutbox.NEW_ROW);
+            return new Row(row.getLong(1), row.getString(2), row.getBytes(3), row.getString(4), row.getLong(5));
         }
+    }
 
-        long ageMillis() {
-            return Math.max(0, System.currentTimeMillis() - createdMillis); // the producer's clock may be ahead
+    /** One pass over the retries and moved tasks that were due when it began, in the order of their {@code retry_at}. */
+    private static final class RetryPass {
+        final long to = System.currentTimeMillis();
+        long from = JdbcOutbox.NEW_ROW + 1;
+
+        /** The queues whose backlog is skipped, to get to that of other queues. */
+        final Set<String> refusing = new HashSet<>();
+
+        /** Takes note of a batch, and returns whether the pass goes on. */
+        boolean advance(List<Row> batch, Set<Long> failed) {
+            // Go by the majority: a full queue accepts a few items whenever its consumers have made room, and one item
+            // that is too large says nothing about its queue.
+            Map<String, Integer> balance = new HashMap<>();
+            for (Row row : batch) {
+                balance.merge(row.queue(), failed.contains(row.id()) ? -1 : 1, Integer::sum);
+                from = row.retryAt();
+            }
+            balance.values().removeIf(accepted -> accepted >= 0);
+            refusing.addAll(balance.keySet());
+            return batch.size() == BATCH_ROWS && refusing.size() <= QUEUES_MAX;
         }
     }
 
     private OutboxRelay(JdbcOutbox outbox) {
         this.outbox = outbox;
         this.table = outbox.table;
+        this.checkGapNanos = Math.min(CHECK_GAP_NANOS, outbox.pollInterval.toNanos());
         this.failures = new FailureLog(SafeLogger.of(OutboxRelay.class), table.name());
     }
 
@@ -143,9 +168,9 @@ public final class OutboxRelay implements AutoCloseable {
             failures.warn("cannot tell whether a put is on the relay's database; its row is relayed only if it is");
             return outbox.table;
         }
-        throw new IllegalStateException("cannot put an item into " + queue + ", because the connection leads to"
+        throw new IllegalStateException("cannot use the outbox for " + queue + ", because the connection leads to"
                 + " another database than the one in which the relay reads " + outbox.table + ". The likely cause is a"
-                + " routing data source, for tenants or read replicas. Put the item in a read-write transaction on the"
+                + " routing data source, for tenants or read replicas. Make the call in a read-write transaction on the"
                 + " default database, or do without the outbox");
     }
 
@@ -172,6 +197,7 @@ public final class OutboxRelay implements AutoCloseable {
 
     /** Makes the relay look for rows now instead of at its next poll. Call it after a commit. Does not block. */
     public void wakeUp() {
+        woken = true;
         var unused = wakeUps.offer(true); // one pending wake-up is enough
     }
 
@@ -188,13 +214,14 @@ public final class OutboxRelay implements AutoCloseable {
             while (!stopped) {
                 // Read the flag first, so that the last round sees everything that was committed before close().
                 boolean last = closing;
-                if (relayBatch()) {
+                if (runRound(last)) {
                     continue;
                 }
                 if (last) {
                     return;
                 }
-                wakeUps.poll(outbox.pollInterval.toNanos(), TimeUnit.NANOSECONDS);
+                long nanos = nanosUntilCheck();
+                wakeUps.poll(awaitsPass() ? Math.min(nanos, until(nextPassNanos)) : nanos, TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException e) {
             failures.warn("the relay was interrupted and has stopped; other instances relay its rows");
@@ -203,14 +230,34 @@ public final class OutboxRelay implements AutoCloseable {
         }
     }
 
-    /** Relays one batch, and returns whether to go on with the next one immediately. */
-    private boolean relayBatch() {
+    private long nanosUntilCheck() {
+        return until(woken ? earliestCheckNanos : nextCheckNanos);
+    }
+
+    private boolean awaitsPass() {
+        return passWanted && isConnected();
+    }
+
+    private boolean isConnected() {
+        return outbox.client.state() == ConnectionState.CONNECTED;
+    }
+
+    private static long until(long deadlineNanos) {
+        return deadlineNanos - System.nanoTime();
+    }
+
+    /** Relays a batch, checks for due tasks if it is time, and returns whether to go on immediately. */
+    private boolean runRound(boolean last) {
         moreRows = false;
-        boolean connected = outbox.client.state() == ConnectionState.CONNECTED;
-        boolean statusDue = System.nanoTime() - nextStatusNanos >= 0;
+        boolean connected = isConnected();
+        boolean check = last || nanosUntilCheck() <= 0;
         Lookup lookup = nextLookup.getAndSet(null);
-        if (!connected && !statusDue && lookup == null) {
+        if (!connected && !check && lookup == null) {
             return false;
+        }
+        if (check) {
+            woken = false;
+            passWanted = true;
         }
         try (Connection connection = outbox.database.getConnection()) {
             int networkTimeout = connection.getNetworkTimeout();
@@ -219,21 +266,25 @@ public final class OutboxRelay implements AutoCloseable {
                 atReadCommitted(connection, transaction -> {
                     locate(transaction, lookup);
                     if (connected) {
-                        moveRows(transaction);
+                        relayRows(transaction);
                     }
                 });
-                if (statusDue) {
-                    atReadCommitted(connection, this::readStatus);
+                // Tasks are moved without the ensemble too, so that those that are overdue show in the status.
+                if (check) {
+                    atReadCommitted(connection, this::checkTasks);
                 }
             } finally {
                 if (!connection.isClosed()) {
                     connection.setNetworkTimeout(Runnable::run, networkTimeout);
                 }
             }
-            return moreRows;
+            return moreRows || (awaitsPass() && until(nextPassNanos) <= 0);
         } catch (SQLException | RuntimeException | Error e) {
             status = Optional.empty();
-            nextStatusNanos = System.nanoTime();
+            passWanted = false;
+            nextPollNanos = System.nanoTime();
+            earliestCheckNanos = nextPollNanos + checkGapNanos;
+            nextCheckNanos = nextPollNanos + outbox.pollInterval.toNanos();
             if (e instanceof SQLException failure
                     && String.valueOf(failure.getSQLState()).startsWith("42")) {
                 location = null; // this class includes a missing table, which may have moved to another schema
@@ -242,9 +293,33 @@ public final class OutboxRelay implements AutoCloseable {
                 lookup.succeeded().complete(false);
             }
             if (!stopped) { // a later failure only means that the pool is closed
-                failures.failed("cannot use the outbox table; will retry", e);
+                failures.failed("cannot use the outbox's tables; will retry", e);
             }
             return false;
+        }
+    }
+
+    /** Moves due tasks to the outbox, reads the status once for each poll, and sets the time of the next check. */
+    private void checkTasks(Connection connection) throws SQLException {
+        if (until(nextPollNanos) <= 0) {
+            readStatus(connection); // before the move, which should hold its locks only briefly
+            nextPollNanos = System.nanoTime() + outbox.pollInterval.toNanos();
+        }
+        TaskTable tasks = new TaskTable(table, outbox.chroot);
+        long nowMillis = System.currentTimeMillis();
+        long nowNanos = System.nanoTime();
+        // This ignores due rows that another transaction has locked. If they stay, a later check finds them.
+        long dueInMillis = tasks.nextDue(connection, nowMillis).orElse(Long.MAX_VALUE) - nowMillis;
+        int moved = tasks.moveDue(connection, nowMillis);
+        passWanted |= moved > 0;
+        if (moved == TaskTable.MOVE_ROWS) {
+            moreRows = true;
+            earliestCheckNanos = nowNanos;
+            nextCheckNanos = nowNanos;
+        } else {
+            long waitNanos = Math.min(nextPollNanos - nowNanos, TimeUnit.MILLISECONDS.toNanos(dueInMillis));
+            earliestCheckNanos = nowNanos + checkGapNanos;
+            nextCheckNanos = nowNanos + Math.max(checkGapNanos, waitNanos);
         }
     }
 
@@ -291,8 +366,42 @@ public final class OutboxRelay implements AutoCloseable {
         }
     }
 
-    private void moveRows(Connection connection) throws SQLException {
-        List<Row> rows = lockRows(connection);
+    /** Puts a batch of new rows and a batch of retries, so that neither kind can starve the other. */
+    private void relayRows(Connection connection) throws SQLException {
+        List<Row> newRows = lockRows(connection, JdbcOutbox.NEW_ROW, JdbcOutbox.NEW_ROW, Set.of());
+        if (pass == null && passWanted && until(nextPassNanos) <= 0) {
+            pass = new RetryPass();
+            passWanted = false;
+        }
+        RetryPass current = pass;
+        List<Row> retries =
+                current == null ? List.of() : lockRows(connection, current.from, current.to, current.refusing);
+        Set<Long> failed = putRows(
+                connection, Stream.concat(newRows.stream(), retries.stream()).toList());
+        if (current != null && !current.advance(retries, failed)) {
+            pass = null;
+            // Pause before the next pass, because skipping a backlog is work for the database.
+            long pauseMillis = current.refusing.isEmpty() ? 0 : BACKOFF_MILLIS_MIN;
+            nextPassNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+        }
+        moreRows = newRows.size() == BATCH_ROWS || pass != null;
+    }
+
+    /** Locks a batch of the rows whose {@code retry_at} is in a range, except those of the given queues. */
+    private List<Row> lockRows(Connection connection, long from, long to, Set<String> skipped) throws SQLException {
+        List<Object> parameters = new ArrayList<>(List.of(from, to, outbox.chroot));
+        parameters.addAll(skipped);
+        String skip = skipped.isEmpty() ? "" : " AND queue_path NOT IN " + Table.placeholders(skipped.size());
+        return table.query(
+                connection,
+                "SELECT " + Row.COLUMNS + " FROM " + table + " WHERE retry_at BETWEEN ? AND ? AND chroot = ?" + skip
+                        + " ORDER BY retry_at, id LIMIT " + BATCH_ROWS + " FOR UPDATE SKIP LOCKED",
+                Row::read,
+                parameters.toArray());
+    }
+
+    /** Puts the items of locked rows, and deletes or postpones each row. Returns the ids of those that have failed. */
+    private Set<Long> putRows(Connection connection, List<Row> rows) throws SQLException {
         List<CompletableFuture<String>> puts =
                 rows.stream().map(this::putAsync).map(CallbackFuture::awaited).toList();
         // Wait once, instead of being woken for each reply. The puts end with the client's operation timeout.
@@ -301,13 +410,11 @@ public final class OutboxRelay implements AutoCloseable {
                 .join();
         List<Long> relayed = new ArrayList<>();
         List<Long> failed = new ArrayList<>();
-        Set<String> accepting = new HashSet<>();
         for (int i = 0; i < rows.size(); i++) {
             Row row = rows.get(i);
             try {
                 puts.get(i).join();
                 relayed.add(row.id());
-                accepting.add(row.queue());
             } catch (CompletionException e) {
                 if (failed.isEmpty()) { // the log takes only one warning a minute
                     failures.warn("cannot put row " + row.id() + " of the outbox into the queue " + row.queue() + " ("
@@ -316,36 +423,9 @@ public final class OutboxRelay implements AutoCloseable {
                 failed.add(row.id());
             }
         }
-        delete(connection, relayed);
+        table.deleteRows(connection, relayed);
         postpone(connection, failed);
-
-        moreRows = rows.size() == BATCH_ROWS;
-        rows.stream()
-                .filter(row -> !row.isNew() && !accepting.contains(row.queue()))
-                .forEach(row -> refusing.add(row.queue()));
-        if (!refusing.isEmpty() && (!moreRows || refusing.size() > QUEUES_MAX)) {
-            // The pass over the retries is complete. Pause them, because skipping a backlog is work for the database.
-            refusing.clear();
-            nextRetriesNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(BACKOFF_MILLIS_MIN);
-        }
-    }
-
-    /** Locks a batch of new rows, followed by rows that are due for a retry. */
-    private List<Row> lockRows(Connection connection) throws SQLException {
-        boolean withRetries = System.nanoTime() - nextRetriesNanos >= 0;
-        List<Object> parameters =
-                new ArrayList<>(List.of(withRetries ? System.currentTimeMillis() : JdbcOutbox.NEW_ROW, outbox.chroot));
-        parameters.addAll(refusing);
-        String skipRefusing = refusing.isEmpty()
-                ? ""
-                : " AND (retry_at = " + JdbcOutbox.NEW_ROW + " OR queue_path NOT IN " + placeholders(refusing.size())
-                        + ")";
-        return table.query(
-                connection,
-                "SELECT " + Row.COLUMNS + " FROM " + table + " WHERE retry_at <= ? AND chroot = ?" + skipRefusing
-                        + " ORDER BY retry_at, id LIMIT " + BATCH_ROWS + " FOR UPDATE SKIP LOCKED",
-                Row::read,
-                parameters.toArray());
+        return Set.copyOf(failed);
     }
 
     private CompletableFuture<String> putAsync(Row row) {
@@ -361,20 +441,9 @@ public final class OutboxRelay implements AutoCloseable {
                             DataCodec.bytes(),
                             outbox.queueOptions.apply(path).withTraceContext(() -> traceOfPut)));
             traceOfPut = row.trace();
-            return queue.putAsync(row.item(), Duration.ofMillis(Math.max(0, row.delayMillis() - row.ageMillis())));
+            return queue.putAsync(row.item());
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    private void delete(Connection connection, List<Long> ids) throws SQLException {
-        if (Dialect.of(connection) == Dialect.MYSQL) {
-            // InnoDB may scan the table for a list of ids. A DELETE would then wait for the rows that others have
-            // locked, whereas an UPDATE at READ COMMITTED skips them.
-            List<Object[]> keys = ids.stream().map(id -> new Object[] {id}).toList();
-            table.executeBatch(connection, "DELETE FROM " + table + " WHERE id = ?", keys);
-        } else {
-            executeOnRows(connection, ids, "DELETE FROM " + table);
         }
     }
 
@@ -383,21 +452,7 @@ public final class OutboxRelay implements AutoCloseable {
         String backoff =
                 "GREATEST(" + BACKOFF_MILLIS_MIN + ", LEAST((? - created_at) / 2, " + BACKOFF_MILLIS_MAX + "))";
         long now = System.currentTimeMillis();
-        executeOnRows(connection, ids, "UPDATE " + table + " SET retry_at = ? + " + backoff, now, now);
-    }
-
-    /** Runs a statement with a WHERE clause for the given rows. */
-    private void executeOnRows(Connection connection, List<Long> ids, String sql, Object... parameters)
-            throws SQLException {
-        if (!ids.isEmpty()) {
-            List<Object> all = new ArrayList<>(List.of(parameters));
-            all.addAll(ids);
-            table.execute(connection, sql + " WHERE id IN " + placeholders(ids.size()), all.toArray());
-        }
-    }
-
-    private static String placeholders(int count) {
-        return "(?" + ", ?".repeat(count - 1) + ")";
+        table.executeOnRows(connection, ids, "UPDATE " + table + " SET retry_at = ? + " + backoff, now, now);
     }
 
     private void readStatus(Connection connection) throws SQLException {
@@ -406,7 +461,6 @@ public final class OutboxRelay implements AutoCloseable {
                         .query(connection, "SELECT COUNT(*), MIN(created_at) FROM " + table, OutboxRelay::statusOf)
                         .stream()
                         .findFirst();
-        nextStatusNanos = System.nanoTime() + outbox.pollInterval.toNanos();
     }
 
     private static OutboxStatus statusOf(ResultSet row) throws SQLException {

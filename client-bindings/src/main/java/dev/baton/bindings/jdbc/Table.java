@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -20,7 +22,7 @@ import javax.sql.DataSource;
  * One of Baton's tables, and the JDBC calls with which it is used.
  *
  * @param kind {@code fence} or {@code outbox}, which names the scripts and the default table
- * @param timeoutSeconds the query timeout of each statement
+ * @param timeoutSeconds the query timeout of each statement, or 0 to keep that of the connection
  */
 record Table(String kind, String name, int timeoutSeconds) {
     static final int ATTEMPTS = 5;
@@ -66,8 +68,8 @@ record Table(String kind, String name, int timeoutSeconds) {
         inTransaction(database, connection -> {
             String script = resource(kind + "-" + Dialect.of(connection).name().toLowerCase(Locale.ROOT) + ".sql")
                     // The name of an index cannot be qualified with a schema.
-                    .replace("EXISTS baton_" + kind + "_", "EXISTS " + name.replace('.', '_') + "_")
-                    .replaceAll("\\bbaton_" + kind + "\\b", name);
+                    .replace("INDEX IF NOT EXISTS baton_" + kind, "INDEX IF NOT EXISTS " + name.replace('.', '_'))
+                    .replaceAll("(TABLE IF NOT EXISTS| ON) baton_" + kind, "$1 " + name);
             for (String statement : script.strip().split(";", -1)) {
                 if (!statement.isEmpty()) {
                     execute(connection, statement);
@@ -76,10 +78,44 @@ record Table(String kind, String name, int timeoutSeconds) {
         });
     }
 
-    void execute(Connection connection, String sql, Object... parameters) throws SQLException {
+    /** Runs a statement, and returns the number of rows that it has changed. */
+    int execute(Connection connection, String sql, Object... parameters) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             bind(connection, statement, parameters);
-            statement.executeUpdate();
+            return statement.executeUpdate();
+        }
+    }
+
+    /** Runs a statement with a WHERE clause for the rows with the given ids. */
+    void executeOnRows(Connection connection, List<?> ids, String sql, Object... parameters) throws SQLException {
+        if (!ids.isEmpty()) {
+            List<Object> all = new ArrayList<>(List.of(parameters));
+            all.addAll(ids);
+            execute(connection, sql + " WHERE id IN " + placeholders(ids.size()), all.toArray());
+        }
+    }
+
+    /** Deletes rows that the connection has locked, at READ COMMITTED. */
+    void deleteRows(Connection connection, List<?> ids) throws SQLException {
+        if (Dialect.of(connection) == Dialect.MYSQL) {
+            // InnoDB may scan the table for a list of ids. A DELETE would then wait for the rows that others have
+            // locked, whereas an UPDATE at READ COMMITTED skips them.
+            List<Object[]> keys = ids.stream().map(id -> new Object[] {id}).toList();
+            executeBatch(connection, "DELETE FROM " + name + " WHERE id = ?", keys);
+        } else {
+            executeOnRows(connection, ids, "DELETE FROM " + name);
+        }
+    }
+
+    static String placeholders(int count) {
+        return "(?" + ", ?".repeat(count - 1) + ")";
+    }
+
+    static byte[] sha256(byte[] bytes) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(bytes);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is not available in this JDK", e);
         }
     }
 
@@ -114,7 +150,7 @@ record Table(String kind, String name, int timeoutSeconds) {
     private void bind(Connection connection, PreparedStatement statement, Object[] parameters) throws SQLException {
         // H2 would apply a query timeout to all later statements on the connection. Its own lock timeout is short
         // anyway.
-        if (Dialect.of(connection) != Dialect.H2) {
+        if (timeoutSeconds > 0 && Dialect.of(connection) != Dialect.H2) {
             statement.setQueryTimeout(timeoutSeconds);
         }
         for (int i = 0; i < parameters.length; i++) {

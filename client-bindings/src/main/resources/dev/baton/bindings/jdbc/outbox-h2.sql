@@ -4,9 +4,20 @@ CREATE TABLE IF NOT EXISTS baton_outbox (
     queue_path VARCHAR(500) NOT NULL,
     payload VARBINARY NOT NULL,
     trace_context VARCHAR(512) NOT NULL,
-    delay_millis BIGINT NOT NULL,
     created_at BIGINT NOT NULL,
     retry_at BIGINT NOT NULL
 );
 
 CREATE INDEX IF NOT EXISTS baton_outbox_retry_at ON baton_outbox (retry_at, id);
+
+CREATE TABLE IF NOT EXISTS baton_outbox_tasks (
+    id BINARY(16) NOT NULL PRIMARY KEY,
+    chroot VARCHAR(500) NOT NULL,
+    queue_path VARCHAR(500) NOT NULL,
+    task_key VARCHAR(500) NOT NULL,
+    payload VARBINARY NOT NULL,
+    trace_context VARCHAR(512) NOT NULL,
+    due_at BIGINT NOT NULL
+);
+
+CREATE INDEX IF NOT EXISTS baton_outbox_tasks_due_at ON baton_outbox_tasks (chroot, due_at);

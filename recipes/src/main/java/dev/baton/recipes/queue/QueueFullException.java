@@ -14,7 +14,8 @@ public final class QueueFullException extends RecipeException {
         super(
                 "the queue is full with " + items + " items (the limit is " + maxItems
                         + "); wait for the consumers or add more, and requeue any dead letters with"
-                        + " 'baton queues --requeue'",
+                        + " 'baton queues --requeue'. Delayed items count too, unless they wait in the database: put them"
+                        + " through the outbox",
                 context,
                 Applied.NO,
                 null);

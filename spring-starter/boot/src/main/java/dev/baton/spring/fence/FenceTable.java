@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
@@ -47,8 +48,8 @@ final class FenceTable {
         this.schema = new RequiredTable(
                 "fence",
                 source,
-                fence.table(),
-                "SELECT token FROM " + fence.table() + " WHERE 1 = 0",
+                List.of(fence.table()),
+                table -> "SELECT token FROM " + table + " WHERE 1 = 0",
                 location,
                 initialization,
                 () -> fence.createTable(source));

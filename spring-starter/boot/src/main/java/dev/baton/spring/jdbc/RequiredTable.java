@@ -7,21 +7,23 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.jdbc.core.JdbcOperations;
 
-/** Creates or checks the table of the fence or the outbox in one database. Thread-safe. */
+/** Creates or checks the table of the fence, or those of the outbox, in one database. Thread-safe. */
 public final class RequiredTable {
     private static final Logger LOG = LoggerFactory.getLogger(RequiredTable.class);
 
     private final String kind;
     private final DataSource source;
-    private final String name;
-    private final String probe;
+    private final List<String> names;
+    private final UnaryOperator<String> probe;
     private final Supplier<String> location;
     private final SchemaInitialization initialization;
     private final Creation creation;
@@ -38,20 +40,21 @@ public final class RequiredTable {
      * Creates an instance without connecting to the database.
      *
      * @param kind {@code fence} or {@code outbox}, as in the names of the properties and the scripts
-     * @param probe a statement that changes nothing, and fails if the table cannot be used
+     * @param names the tables that the script creates
+     * @param probe returns a statement that changes nothing, and fails if the table with a given name cannot be used
      * @param location describes the data source for messages, beginning with a space; empty if there is only one
      */
     public RequiredTable(
             String kind,
             DataSource source,
-            String name,
-            String probe,
+            List<String> names,
+            UnaryOperator<String> probe,
             Supplier<String> location,
             SchemaInitialization initialization,
             Creation creation) {
         this.kind = kind;
         this.source = source;
-        this.name = name;
+        this.names = names;
         this.probe = probe;
         this.location = location;
         this.initialization = initialization;
@@ -87,19 +90,21 @@ public final class RequiredTable {
             inMemory = String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:h2:mem:");
             commitIfManual(connection);
         }
-        try {
-            if (initialization == SchemaInitialization.ALWAYS
-                    || (initialization == SchemaInitialization.EMBEDDED && inMemory)) {
-                createIfMissing();
+        for (String name : names) {
+            try {
+                if (initialization == SchemaInitialization.ALWAYS
+                        || (initialization == SchemaInitialization.EMBEDDED && inMemory)) {
+                    createIfMissing(name);
+                }
+                probe(name);
+            } catch (SQLException e) {
+                throw new BatonConfigurationException(
+                        "baton." + kind + ".enabled",
+                        "true",
+                        "cannot use the table " + name + location.get() + ": " + e.getMessage(),
+                        remedy(e),
+                        e);
             }
-            probe();
-        } catch (SQLException e) {
-            throw new BatonConfigurationException(
-                    "baton." + kind + ".enabled",
-                    "true",
-                    "cannot use the table " + this + ": " + e.getMessage(),
-                    remedy(e),
-                    e);
         }
         initialized = true;
     }
@@ -119,21 +124,21 @@ public final class RequiredTable {
      * Creates the table if it is missing. Checks first, because PostgreSQL's CREATE INDEX IF NOT EXISTS would block on
      * the open transaction of a paused instance.
      */
-    private void createIfMissing() throws SQLException {
+    private void createIfMissing(String name) throws SQLException {
         try {
-            probe();
+            probe(name);
         } catch (SQLException missing) {
             creation.run();
         }
     }
 
-    private void probe() throws SQLException {
+    private void probe(String name) throws SQLException {
         try (Connection connection = source.getConnection();
                 Statement statement = connection.createStatement()) {
             // Only a failure of the probe is rolled back, and not what the pool has run before it.
             Savepoint before = connection.getAutoCommit() ? null : connection.setSavepoint();
             try {
-                statement.execute(probe);
+                statement.execute(probe.apply(name));
             } catch (SQLException e) {
                 if (before != null) {
                     connection.rollback(before);
@@ -157,6 +162,6 @@ public final class RequiredTable {
 
     @Override
     public String toString() {
-        return name + location.get();
+        return String.join(" and ", names) + location.get();
     }
 }

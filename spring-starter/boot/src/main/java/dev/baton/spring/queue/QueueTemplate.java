@@ -4,6 +4,8 @@ import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.transaction.CallKind;
 import dev.baton.spring.transaction.TransactionState;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * as UTF-8, and any other payload as JSON from the application's Jackson mapper.
  *
  * <p>An item from {@link #put} stays in the queue if the surrounding transaction rolls back, and a listener can get it
- * before that transaction commits. {@link #putAfterCommit} avoids both.
+ * before that transaction commits. {@link #putAfterCommit} avoids both. For work that is due much later, or that may
+ * have to be moved or cancelled, use {@link #schedule}.
  */
 public class QueueTemplate {
     private final WorkQueues queues;
@@ -26,6 +29,10 @@ public class QueueTemplate {
     /** Hides the outbox's class, which needs spring-jdbc. */
     interface Outbox {
         void put(String queue, byte[] item, Duration delay);
+
+        void schedule(String queue, String key, byte[] item, Instant time);
+
+        boolean cancel(String queue, String key);
     }
 
     QueueTemplate(WorkQueues queues, @Nullable Outbox outbox) {
@@ -45,6 +52,7 @@ public class QueueTemplate {
 
     /**
      * Adds a delayed item, which listeners receive only after the delay; see {@link WorkQueue#put(Object, Duration)}.
+     * It waits in the queue, and counts toward the queue's size limit.
      */
     public String put(String queue, Object payload, Duration delay) {
         return queues.put(queue, queues.encode(payload), delay);
@@ -70,8 +78,9 @@ public class QueueTemplate {
     }
 
     /**
-     * Like {@link #putAfterCommit(String, Object)}, but with a delay. It starts with this call if the outbox is
-     * enabled, and otherwise after the commit.
+     * Like {@link #putAfterCommit(String, Object)}, but with a delay. With the outbox, the delay starts with this call,
+     * and the item waits in the database. Otherwise, it starts after the commit, and the item waits in the queue, where
+     * it counts toward the size limit.
      */
     public void putAfterCommit(String queue, Object payload, Duration delay) {
         // Report bad arguments now, while the transaction can still roll back.
@@ -88,6 +97,46 @@ public class QueueTemplate {
         if (!CallKind.PUT.isDeferredIn(TransactionState.current()) || !PendingPuts.defer(put)) {
             put.run();
         }
+    }
+
+    /**
+     * Schedules a task: an item that waits in the database, and is added to the queue at a given time. It replaces the
+     * waiting task with the same queue and key. If that task was due and is already on its way to the queue, both run.
+     * A task runs at least once, and is never early by the clock of the instance that finds it due.
+     *
+     * <p>The call commits or rolls back with this thread's transaction, and commits immediately if there is none, or
+     * only a reactive one. It never waits for the ensemble, but it waits for another open transaction that has scheduled
+     * or cancelled the same key. Above {@code READ_COMMITTED}, it may fail with a serialization error.
+     *
+     * @param key identifies the task in its queue, and is compared exactly
+     * @param time when the task is due; a time in the past means now
+     * @throws IllegalArgumentException if the key is empty, is longer than 500 characters, or contains U+0000. The
+     *     transaction remains usable
+     * @throws IllegalStateException without {@code baton.outbox.enabled=true}, in a read-only transaction, or in the
+     *     same cases as {@link #putAfterCommit(String, Object)}
+     */
+    public void schedule(String queue, String key, Object payload, Instant time) {
+        Outbox tasks = requireOutbox(queue);
+        var unused = queues.raw(queue); // registers the queue's meters
+        tasks.schedule(queue, key, queues.encode(payload), Objects.requireNonNull(time, "time"));
+    }
+
+    /**
+     * Cancels the waiting task with a key. It commits, waits and fails like {@link #schedule}.
+     *
+     * @return true if a task was removed; once that commits, the task never runs. False if there is none, or if it was
+     *     due and is already on its way to the queue
+     */
+    public boolean cancel(String queue, String key) {
+        return requireOutbox(queue).cancel(queue, key);
+    }
+
+    private Outbox requireOutbox(String queue) {
+        if (outbox == null) {
+            throw new IllegalStateException("a task for " + queue + " cannot be scheduled or cancelled without the"
+                    + " outbox, because tasks wait in your database. Set baton.outbox.enabled=true.");
+        }
+        return outbox;
     }
 
     /**

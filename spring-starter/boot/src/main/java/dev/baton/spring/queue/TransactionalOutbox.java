@@ -15,7 +15,10 @@ import dev.baton.spring.transaction.TransactionState;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -30,7 +33,7 @@ import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Writes items to a {@link JdbcOutbox} in Spring's transactions, and runs its relay. Thread-safe. */
+/** Writes items and tasks to a {@link JdbcOutbox} in Spring's transactions, and runs its relay. Thread-safe. */
 final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializingSingleton, SmartLifecycle {
     static final String ENABLED = "baton.outbox.enabled";
 
@@ -47,6 +50,11 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
 
     private record Parts(WorkQueues queues, DataSource source, JdbcOutbox outbox, RequiredTable schema) {}
 
+    @FunctionalInterface
+    private interface Insert {
+        void run(Connection connection, String path, String trace) throws SQLException;
+    }
+
     TransactionalOutbox(ListableBeanFactory beans, BatonOutboxProperties properties) {
         this.beans = beans;
         this.properties = properties;
@@ -58,9 +66,14 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
         JdbcOutbox byDefault = JdbcOutbox.on(queues.client(), source);
         JdbcOutbox inTable = checked("baton.outbox.table-name", table(), () -> byDefault.withTable(table()));
         // Probe with a DELETE: a relay without that permission would put the same items again and again.
-        String probe = "DELETE FROM " + table() + " WHERE 1 = 0";
         RequiredTable schema = new RequiredTable(
-                "outbox", source, table(), probe, () -> "", properties.initializeSchema(), inTable::createTable);
+                "outbox",
+                source,
+                List.of(inTable.table(), inTable.taskTable()),
+                table -> "DELETE FROM " + table + " WHERE 1 = 0",
+                () -> "",
+                properties.initializeSchema(),
+                inTable::createTables);
         // If the application starts without its database, the relay creates or checks the table. A put cannot, because
         // it would need a second connection.
         DataSource initialized = new DelegatingDataSource(source) {
@@ -101,47 +114,94 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
 
     @Override
     public void put(String queue, byte[] item, Duration delay) {
-        Parts found = parts.get();
+        TrackedTransaction own = ownTransaction("an item for " + queue);
+        if (own != null
+                && own == TrackedTransaction.innermost()
+                && CallKind.OUTBOX_PUT.isDeferredIn(own.state())
+                && PendingPuts.defer(() -> put(queue, item, delay))) {
+            return;
+        }
+        add(own, queue, (connection, path, trace) -> parts.get().outbox().put(connection, path, item, delay, trace));
+    }
+
+    @Override
+    public void schedule(String queue, String key, byte[] item, Instant time) {
+        add(
+                transactionForTask(queue),
+                queue,
+                (connection, path, trace) -> parts.get().outbox().schedule(connection, path, key, item, time, trace));
+    }
+
+    @Override
+    public boolean cancel(String queue, String key) {
+        return write(
+                transactionForTask(queue),
+                connection -> parts.get().outbox().cancel(connection, WorkQueues.pathOf(queue), key));
+    }
+
+    private @Nullable TrackedTransaction transactionForTask(String queue) {
+        String subject = "a task for " + queue;
+        TrackedTransaction own = ownTransaction(subject);
+        CallKind.SCHEDULE.check(own == null ? TransactionState.NONE : own.state(), subject);
+        return own;
+    }
+
+    /** Returns this thread's transaction on the outbox's database, if any. Fails within that of another database. */
+    private @Nullable TrackedTransaction ownTransaction(String subject) {
+        DataSource source = parts.get().source();
         TrackedTransaction own = TrackedTransaction.bound().stream()
                 .filter(transaction -> {
                     ManagedDataSource managed = ManagedDataSource.of(transaction.manager());
-                    return managed != null && managed.source().equals(found.source());
+                    return managed != null && managed.source().equals(source);
                 })
                 .findFirst()
                 .orElse(null);
         if (own == null || own != TrackedTransaction.innermost()) {
-            CallKind.OUTBOX_PUT_ELSEWHERE.check(TransactionState.current(), "an item for " + queue);
-        } else if (CallKind.OUTBOX_PUT.isDeferredIn(own.state()) && PendingPuts.defer(() -> put(queue, item, delay))) {
-            return;
+            CallKind.OUTBOX_ELSEWHERE.check(TransactionState.current(), subject);
         }
-        if (starting) {
-            found.schema().initializeAtStartup(beans);
-        }
-        boolean inTransaction = own != null && own.state() != TransactionState.ENDED;
-        // A read-only transaction that has ended leaves its connection bound, and still read-only.
-        boolean readOnly = own != null && !inTransaction && own.isReadOnly();
-        found.queues().observePut(queue, trace -> {
-            ConnectionCallback<Boolean> insert = connection -> {
-                if (readOnly) {
-                    RequiredTable.commitIfManual(connection); // the mode cannot change after a query
-                    connection.setReadOnly(false);
-                }
-                found.outbox().put(connection, WorkQueues.pathOf(queue), item, delay, trace);
-                if (!inTransaction) {
-                    RequiredTable.commitIfManual(connection);
-                }
-                if (readOnly) {
-                    connection.setReadOnly(true);
-                }
-                return true;
-            };
-            return new JdbcTemplate(found.source()).execute(insert);
-        });
-        if (own != null && inTransaction) {
+        return own;
+    }
+
+    /** Writes a row with the current trace context, and wakes the relay once the row has been committed. */
+    private void add(@Nullable TrackedTransaction own, String queue, Insert insert) {
+        parts.get()
+                .queues()
+                .observePut(
+                        queue,
+                        trace -> write(own, connection -> {
+                            insert.run(connection, WorkQueues.pathOf(queue), trace);
+                            return true;
+                        }));
+        if (own != null && own.state() != TransactionState.ENDED) {
             own.runAfterCommit(this::wakeUp);
         } else {
             wakeUp();
         }
+    }
+
+    /** Runs statements in the given transaction, or commits them immediately if there is none or it has ended. */
+    private boolean write(@Nullable TrackedTransaction own, ConnectionCallback<Boolean> statements) {
+        if (starting) {
+            parts.get().schema().initializeAtStartup(beans);
+        }
+        boolean inTransaction = own != null && own.state() != TransactionState.ENDED;
+        // A read-only transaction that has ended leaves its connection bound, and still read-only.
+        boolean readOnly = own != null && !inTransaction && own.isReadOnly();
+        ConnectionCallback<Boolean> work = connection -> {
+            if (readOnly) {
+                RequiredTable.commitIfManual(connection); // the mode cannot change after a query
+                connection.setReadOnly(false);
+            }
+            Boolean result = statements.doInConnection(connection);
+            if (!inTransaction) {
+                RequiredTable.commitIfManual(connection);
+            }
+            if (readOnly) {
+                connection.setReadOnly(true);
+            }
+            return result;
+        };
+        return Objects.requireNonNull(new JdbcTemplate(parts.get().source()).execute(work));
     }
 
     private void wakeUp() {

@@ -46,8 +46,11 @@ public enum CallKind {
     /** The same with the outbox. A read-only transaction cannot write the row, and has nothing to be atomic with. */
     OUTBOX_PUT(RUN, DEFER, RUN),
 
-    /** The same, if the innermost transaction is not on the outbox's database. */
-    OUTBOX_PUT_ELSEWHERE(REFUSE, REFUSE, RUN);
+    /** {@code schedule} or {@code cancel}. It cannot be deferred like a put, because it has a result or may have to wait. */
+    SCHEDULE(RUN, REFUSE, RUN),
+
+    /** Any use of the outbox, if the innermost transaction is not on its database. */
+    OUTBOX_ELSEWHERE(REFUSE, REFUSE, RUN);
 
     enum Decision {
         RUN,
@@ -126,8 +129,11 @@ public enum CallKind {
             case UNFENCED_LEADER ->
                 "is called in a transaction that began without the fence of its leadership. Put @LeaderOnly on the"
                         + " method that begins the transaction, or call this method outside the transaction.";
-            case OUTBOX_PUT_ELSEWHERE ->
-                "cannot be put after the commit, because this transaction is not on the outbox's database. Use the"
+            case SCHEDULE ->
+                "cannot be scheduled or cancelled in a read-only transaction. Make the transaction read-write, or make"
+                        + " the call outside it.";
+            case OUTBOX_ELSEWHERE ->
+                "cannot commit together with this transaction, which is not on the outbox's database. Use the"
                         + " transaction manager bean of that database, or set baton.outbox.transaction-manager.";
             default -> throw new AssertionError(this);
         };

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
 @Tag("extended")
-class MariaDbOutboxTest extends OutboxSuite {
+class MariaDbOutboxTest extends TaskLoadSuite {
     @Override
     String startDatabase(Path dir) throws Exception {
         return closeAtEnd(DatabaseServer.startMariaDb(dir)).url();

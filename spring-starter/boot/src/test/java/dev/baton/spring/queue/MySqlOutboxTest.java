@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
 @Tag("extended")
-class MySqlOutboxTest extends OutboxSuite {
+class MySqlOutboxTest extends TaskLoadSuite {
     @Override
     String startDatabase(Path dir) throws Exception {
         return closeAtEnd(DatabaseServer.startMySql(dir)).url();

@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -78,17 +79,17 @@ abstract class OutboxSuite {
     private static final Duration OFTEN = Duration.ofMillis(20);
 
     /** A poll interval with which items arrive only if a commit wakes the relay. */
-    private static final Duration NEVER = Duration.ofDays(1);
+    static final Duration NEVER = Duration.ofDays(1);
 
     private final Deque<AutoCloseable> ofSuite = new ArrayDeque<>();
     private final Deque<AutoCloseable> ofTest = new ArrayDeque<>();
     private Path directory;
     String url;
-    private EmbeddedBaton server;
+    EmbeddedBaton server;
     BatonClient client;
     DataSource source;
     JdbcTemplate database;
-    private JdbcOutbox outbox;
+    JdbcOutbox outbox;
     String queue;
 
     /** Starts the database and returns its URL. Aborts the test if the server is not installed. */
@@ -120,9 +121,10 @@ abstract class OutboxSuite {
             server = closeAtEnd(EmbeddedBaton.start());
             client = closeAtEnd(connect());
             outbox = JdbcOutbox.on(client, source).withPollInterval(OFTEN);
-            outbox.createTable();
+            outbox.createTables();
         }
         database.update("delete from baton_outbox");
+        database.update("delete from baton_outbox_tasks");
         queue = "/queues/" + UUID.randomUUID();
     }
 
@@ -352,7 +354,7 @@ abstract class OutboxSuite {
     /** Creates a database with the same migrations, on another server unless a subclass knows better. */
     DataSource otherDatabase() throws SQLException {
         DataSource other = new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
-        JdbcOutbox.on(client, other).createTable();
+        JdbcOutbox.on(client, other).createTables();
         return other;
     }
 
@@ -364,7 +366,7 @@ abstract class OutboxSuite {
     @Test
     void theItemOfATenantWithItsOwnSchemaArrives() throws SQLException {
         database.execute("create schema tenant");
-        JdbcOutbox.on(client, source).withTable("tenant.baton_outbox").createTable();
+        JdbcOutbox.on(client, source).withTable("tenant.baton_outbox").createTables();
         DataSource tenant = new DelegatingDataSource(source) {
             @Override
             public Connection getConnection() throws SQLException {
@@ -387,6 +389,13 @@ abstract class OutboxSuite {
             awaitItems(queue, 2);
             router.on(source, () -> putInTransaction(context));
             awaitItems(queue, 3);
+
+            router.on(tenant, () -> queues(context).schedule(queue, "later", "x", Instant.MAX));
+            router.on(
+                    source,
+                    () -> assertThat(queues(context).cancel(queue, "later")).isTrue());
+            router.on(tenant, () -> queues(context).schedule(queue, "now", "x", Instant.MIN));
+            awaitItems(queue, 4);
         });
     }
 
@@ -398,6 +407,10 @@ abstract class OutboxSuite {
             assertThatIllegalStateException()
                     .isThrownBy(() -> router.on(tenant, () -> putInTransaction(context)))
                     .withMessageContaining("routing");
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> router.on(tenant, () -> queues(context).schedule(queue, "k", "x", Instant.MIN)));
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> router.on(tenant, () -> queues(context).cancel(queue, "k")));
             putInTransaction(context);
             awaitItems(queue, 1);
 
@@ -513,7 +526,8 @@ abstract class OutboxSuite {
                     server.stop();
                     try {
                         awaitFast().until(() -> !client.state().isConnected());
-                        for (int i = 0; i < 20; i++) {
+                        queues(context).schedule(queue, "overdue", "task", Instant.MIN);
+                        for (int i = 1; i < 20; i++) {
                             String item = "item " + i;
                             transactions(context)
                                     .executeWithoutResult(
@@ -557,9 +571,9 @@ abstract class OutboxSuite {
                     queues(context).putAfterCommit(queue, "later", Duration.ofHours(2));
                     queues(context).putAfterCommit(queue, "due", Duration.ofMinutes(30));
                 });
-        database.update("update baton_outbox set created_at = created_at - 3600000");
+        database.update("update baton_outbox_tasks set due_at = due_at - 3600000");
         closeAfterTest(outbox.startRelay());
-        awaitItems(queue, 2);
+        awaitItems(queue, 1);
 
         WorkQueue<String> items = closeAfterTest(WorkQueue.on(client, queue, DataCodec.utf8()));
         WorkItem<String> due = items.poll().orElseThrow();
@@ -756,7 +770,7 @@ abstract class OutboxSuite {
     }
     // end::page[]
 
-    private BatonClient connect() throws InterruptedException {
+    BatonClient connect() throws InterruptedException {
         BatonClient connected = BatonClient.connect(server.connectString());
         assertThat(connected.awaitConnected(PATIENCE)).isTrue();
         return connected;
@@ -769,7 +783,7 @@ abstract class OutboxSuite {
         return pool;
     }
 
-    private JpaTransactionManager jpa(DataSource pool) {
+    JpaTransactionManager jpa(DataSource pool) {
         LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
         factory.setDataSource(pool);
         factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
@@ -782,7 +796,7 @@ abstract class OutboxSuite {
         return application(client, new JdbcTransactionManager(source));
     }
 
-    private static ApplicationContextRunner application(BatonClient client, PlatformTransactionManager manager) {
+    static ApplicationContextRunner application(BatonClient client, PlatformTransactionManager manager) {
         return new ApplicationContextRunner()
                 .withConfiguration(
                         AutoConfigurations.of(BatonQueueAutoConfiguration.class, BatonOutboxAutoConfiguration.class))
@@ -816,7 +830,7 @@ abstract class OutboxSuite {
         }
     }
 
-    private int rows() {
+    int rows() {
         return database.queryForObject("select count(*) from baton_outbox", int.class);
     }
 
@@ -828,11 +842,11 @@ abstract class OutboxSuite {
         awaitFast().until(WorkQueue.on(client, path, DataCodec.utf8())::size, size -> size == count);
     }
 
-    private static ConditionFactory awaitFast() {
+    static ConditionFactory awaitFast() {
         return await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5));
     }
 
-    private List<String> drain(String path) {
+    List<String> drain(String path) {
         List<String> values = new ArrayList<>();
         try (WorkQueue<String> items = WorkQueue.on(client, path, DataCodec.utf8())) {
             for (Optional<WorkItem<String>> item = items.poll(); item.isPresent(); item = items.poll()) {

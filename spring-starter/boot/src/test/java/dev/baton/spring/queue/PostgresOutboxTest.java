@@ -23,7 +23,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 @Tag("extended")
-class PostgresOutboxTest extends OutboxSuite {
+class PostgresOutboxTest extends TaskLoadSuite {
     @Override
     String startDatabase(Path dir) throws Exception {
         return closeAtEnd(DatabaseServer.startPostgres(dir)).url();
@@ -34,7 +34,7 @@ class PostgresOutboxTest extends OutboxSuite {
         String name = "tenant" + UUID.randomUUID().toString().replace("-", "");
         database.execute("create database " + name);
         DataSource other = new DriverManagerDataSource(url.replaceFirst("(//[^/]+/)\\w+", "$1" + name));
-        JdbcOutbox.on(client, other).createTable();
+        JdbcOutbox.on(client, other).createTables();
         return other;
     }
 
@@ -43,7 +43,7 @@ class PostgresOutboxTest extends OutboxSuite {
         database.execute("create schema first; create schema \"Shop-\"\"1\"");
         HikariDataSource shop = pool(1);
         shop.setSchema("Shop-\"1");
-        JdbcOutbox.on(client, shop).createTable();
+        JdbcOutbox.on(client, shop).createTables();
         HikariDataSource pool = pool(2);
         pool.setConnectionInitSql("set search_path = first, \"Shop-\"\"1\"");
 

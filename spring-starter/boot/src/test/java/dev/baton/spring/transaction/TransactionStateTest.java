@@ -30,6 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -71,6 +72,7 @@ class TransactionStateTest {
             LEADER                     runs  fence    refused    refused
             LEADER_WITHOUT_TRANSACTION runs  fence    runs       runs
             PUT                        runs  runs     runs       runs
+            SCHEDULE                   runs  runs     refused    runs
             """;
 
     enum Call {
@@ -91,7 +93,8 @@ class TransactionStateTest {
         REGISTRY_REENTRANT,
         LEADER,
         LEADER_WITHOUT_TRANSACTION,
-        PUT
+        PUT,
+        SCHEDULE
     }
 
     enum Place {
@@ -171,6 +174,9 @@ class TransactionStateTest {
         for (String row : TABLE.lines().skip(1).toList()) {
             String[] cells = row.split(" +");
             Call call = Call.valueOf(cells[0]);
+            if (call == Call.SCHEDULE && !outbox) {
+                continue;
+            }
             for (Place place : Place.values()) {
                 String expected = cells[1 + place.state.ordinal()];
                 check(call, place, expected.equals("refused") || (expected.equals("fence") && fence));
@@ -178,6 +184,11 @@ class TransactionStateTest {
         }
         WorkQueue<byte[]> items = context.getBean(QueueTemplate.class).queue(queue);
         await().atMost(Duration.ofSeconds(60)).until(items::size, size -> size == Place.values().length);
+        long writable = Stream.of(Place.values())
+                .filter(place -> place.state != TransactionState.READ_ONLY)
+                .count();
+        WorkQueue<byte[]> tasks = context.getBean(QueueTemplate.class).queue(queue + "-tasks");
+        await().atMost(Duration.ofSeconds(60)).until(tasks::size, size -> size == (outbox ? writable : 0));
     }
 
     private void check(Call call, Place place, boolean refused) {
@@ -204,7 +215,9 @@ class TransactionStateTest {
                     .containsPattern(
                             switch (place.state) {
                                 case ENDED -> (isTask ? "another thread" : "@Async.*REQUIRES_NEW") + ".*NOT_SUPPORTED";
-                                case READ_ONLY -> "would join a read-only transaction";
+                                case READ_ONLY ->
+                                    (call == Call.SCHEDULE ? "cancelled in" : "would join")
+                                            + " a read-only transaction";
                                 default -> "begins? the transaction";
                             })
                     .matches(message -> !(isTask && message.contains("@")), "advises no annotation for a task");
@@ -251,6 +264,12 @@ class TransactionStateTest {
             case LEADER -> teller.asLeader(store::deposit);
             case LEADER_WITHOUT_TRANSACTION -> teller.asLeaderWithoutTransaction(() -> {});
             case PUT -> context.getBean(QueueTemplate.class).putAfterCommit(queue, "item");
+            case SCHEDULE -> {
+                QueueTemplate queues = context.getBean(QueueTemplate.class);
+                queues.schedule(queue + "-tasks", "cancelled", "task", Instant.MAX);
+                assertThat(queues.cancel(queue + "-tasks", "cancelled")).isTrue();
+                queues.schedule(queue + "-tasks", UUID.randomUUID().toString(), "task", Instant.MIN);
+            }
         }
     }
 

@@ -40,6 +40,7 @@ class SnippetsTest {
                 "**/DocumentedAnnotations.java | docs/spring/README.md",
                 "**/{DocumentedBusyLock,DocumentedTransfers,LockTemplateTest}.java | docs/spring/locks.md",
                 "**/DocumentedJobs.java | docs/spring/jobs.md",
+                "**/DocumentedTasks.java | docs/spring/tasks.md",
                 "**/DocumentedBeans.java | docs/spring/leadership.md",
                 "**/LeaderEventsTest.java | docs/spring/migrate-from-spring-integration.md",
                 "**/interop/features/*.java | docs/spring/migrate-from-{redisson,shedlock}.md"
