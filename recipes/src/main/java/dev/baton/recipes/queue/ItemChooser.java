@@ -50,6 +50,14 @@ final class ItemChooser implements QueueWatch.Target {
     private static final ExponentialBackoff SWEEP_BACKOFF =
             new ExponentialBackoff(Duration.ofSeconds(2), Duration.ofMinutes(5));
 
+    // A blocked item is delayed by up to the first value, plus the second for each blocked item. This bounds the rate
+    // of
+    // tries, however many items there are.
+    private static final Duration BLOCKED_DELAY = Duration.ofSeconds(1);
+    private static final Duration BLOCKED_DELAY_PER_ITEM = Duration.ofMillis(30);
+
+    private static final Duration BLOCKED_WARNING_AGE = Duration.ofMinutes(1);
+
     private final RecipeContext context;
     private final BatonClient client;
     private final String path;
@@ -60,6 +68,7 @@ final class ItemChooser implements QueueWatch.Target {
     private final QueueWatch watch;
     private final WaitingLine line;
     private final FailureLog warnings;
+    private final FailureLog blockedWarnings;
     private final FailureLog sweepFailures;
     private final Runnable onSlotReleased = this::restoreItemsSetAside;
 
@@ -67,6 +76,9 @@ final class ItemChooser implements QueueWatch.Target {
     private int pauses;
     private Timer sweepTimer = Timer.NONE;
     private int failedSweeps;
+
+    /** Until this time, a blocked item is chosen only if no other item is free. */
+    private long othersFirstUntilNanos = System.nanoTime();
 
     /**
      * Creates a chooser, which sends no request before the first {@link #reserveNext}.
@@ -98,6 +110,7 @@ final class ItemChooser implements QueueWatch.Target {
                 System::nanoTime,
                 watch::wakeAt);
         this.warnings = new FailureLog(SafeLogger.of(WorkQueue.class), path);
+        this.blockedWarnings = new FailureLog(SafeLogger.of(WorkQueue.class), path);
         this.sweepFailures = new FailureLog(SafeLogger.of(WorkQueue.class), layout.statePath);
     }
 
@@ -107,6 +120,9 @@ final class ItemChooser implements QueueWatch.Target {
     @Nullable
     Choice reserveNext(int calls) {
         index.advanceTo(clock.nowMillis());
+        if (!index.hasFree() || System.nanoTime() - othersFirstUntilNanos >= 0) {
+            index.admitBlocked();
+        }
         if (pauses > 0 || !watch.refresh(!index.hasFree()) || !mayClaim()) {
             return null;
         }
@@ -213,6 +229,33 @@ final class ItemChooser implements QueueWatch.Target {
     /** Moves an item that cannot be taken behind all the others. */
     void defer(Choice choice) {
         index.defer(choice.item());
+    }
+
+    /**
+     * Records that the handler could not start an item, and returns the delay before its next try.
+     *
+     * @param reason the obstacle, for the warning about an item that keeps waiting
+     */
+    Duration block(Choice choice, Duration tried, String reason) {
+        long now = clock.nowMillis();
+        Duration waited = Duration.ofMillis(now - index.block(choice.item(), now - tried.toMillis()));
+        if (waited.compareTo(BLOCKED_WARNING_AGE) >= 0) {
+            blockedWarnings.warn("the item " + choice.item() + " has been waiting for " + waited.toSeconds()
+                    + "s and will be tried again: " + reason + "; waitingItems=" + index.blockedCount());
+        }
+        // Without the jitter, the items would be tried in a fixed rhythm, which could always favor the same one.
+        return ExponentialBackoff.randomised(
+                BLOCKED_DELAY.plus(BLOCKED_DELAY_PER_ITEM.multipliedBy(index.blockedCount())));
+    }
+
+    /** Records that the handler has started an item. */
+    void unblock(Choice choice) {
+        index.unblock(choice.item());
+    }
+
+    /** Lets the items that are not blocked go first for the given time. */
+    void preferOthersFor(Duration time) {
+        othersFirstUntilNanos = System.nanoTime() + time.toNanos();
     }
 
     /** Ignores a znode that is not an item until the next listing. */

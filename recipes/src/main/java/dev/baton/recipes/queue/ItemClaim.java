@@ -267,6 +267,11 @@ final class ItemClaim {
                 .start(List.of());
     }
 
+    /** Like {@link #retryAt}, but leaves the item's attempts and yielders as they were before this claim. */
+    CompletableFuture<?> putBack(long dueMillis) {
+        return retryAt(dueMillis, earlierYielders, before);
+    }
+
     /** Makes the item a dead letter without moving it. */
     CompletableFuture<?> park(Attempts last) {
         String note = layout.pathOf(ItemNote.parked(choice.item(), choice.incarnation()));

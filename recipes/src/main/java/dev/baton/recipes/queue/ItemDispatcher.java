@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  *   <li><b>Choose</b> a free item for the oldest waiting call.
  *   <li><b>Claim</b> it on the server. Unless the claim ends as taken, the call waits again or fails.
  *   <li><b>Hand it over</b> as a {@link WorkItem}.
- *   <li><b>Settle</b> it: acknowledge, fail, postpone or release it.
+ *   <li><b>Settle</b> it: acknowledge, fail, postpone, put back or release it.
  * </ol>
  *
  * <p>{@link WaitingCalls} owns the calls, {@link ItemChooser} this client's picture of the queue, and each
@@ -112,6 +112,7 @@ final class ItemDispatcher<T> {
         private final Take call;
         private final Choice choice;
         private final ItemClaim claim;
+        private final long startNanos = System.nanoTime();
 
         /**
          * Completes when this client no longer has a claim on the item, and is not requesting one. If the application
@@ -207,7 +208,7 @@ final class ItemDispatcher<T> {
                     });
         }
 
-        // ---- 4. settle: the WorkItem calls at most one of the next four methods ----
+        // ---- 4. settle: the WorkItem calls at most one of the next five methods ----
 
         /**
          * Removes the item.
@@ -221,6 +222,7 @@ final class ItemDispatcher<T> {
 
         /** Schedules a retry, or dead-letters the item if this was its last attempt. */
         CompletableFuture<Void> fail(String error, boolean reported) {
+            chooser.unblock(choice);
             Attempts failed = claim.attempts().failed(error);
             if (failed.isExhausted(options.maxAttempts())) {
                 return settle(() -> deadLetters.add(claim, failed, reported));
@@ -239,6 +241,18 @@ final class ItemDispatcher<T> {
                     context.client().transaction().create(layout.path + "/" + next.prefix(), next.data(), sequential)));
         }
 
+        /** Schedules another try of an item that the handler could not start, without counting the attempt. */
+        CompletableFuture<Void> putBack(String reason) {
+            long dueMillis = clock.dueMillisAfter(chooser.block(choice, elapsed(), reason));
+            // The other items get as much time as this try has taken, so that neither kind can starve the other.
+            return settle(
+                    () -> claim.putBack(dueMillis).thenRun(() -> chooser.preferOthersFor(elapsed())), claim::release);
+        }
+
+        private Duration elapsed() {
+            return Duration.ofNanos(System.nanoTime() - startNanos);
+        }
+
         /** Gives the item back without counting the attempt. The future never fails. */
         CompletableFuture<Void> release() {
             CompletableFuture<Void> released = claim.release().thenRun(this::end);
@@ -248,15 +262,21 @@ final class ItemDispatcher<T> {
         }
 
         private CompletableFuture<Void> settle(Supplier<CompletableFuture<?>> settlement) {
+            // Count the attempt, or an item that cannot be acknowledged would be redelivered forever.
+            return settle(settlement, claim::abandon);
+        }
+
+        /** Runs a settlement, and removes the claim with {@code giveUp} if that fails. */
+        private CompletableFuture<Void> settle(
+                Supplier<CompletableFuture<?>> settlement, Supplier<CompletableFuture<Void>> giveUp) {
             CompletableFuture<Void> result = new CompletableFuture<>();
             Futures.futureOf(() -> settlement.get().thenRun(this::end)).whenComplete((done, error) -> {
                 if (error == null) {
                     result.complete(null);
                 } else {
                     // The caller can no longer release the item. Remove the claim, which would otherwise last as long
-                    // as the session. Count the attempt, or an item that cannot be acknowledged would be redelivered
-                    // forever.
-                    claim.abandon().thenRun(this::end);
+                    // as the session.
+                    giveUp.get().thenRun(this::end);
                     result.completeExceptionally(claim.settlementError(CallbackFuture.unwrapped(error)));
                 }
             });

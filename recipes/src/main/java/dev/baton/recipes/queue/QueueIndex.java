@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class QueueIndex {
     record Scheduled(long dueMillis, String item) {}
 
+    private static final Comparator<Scheduled> BY_DUE_TIME =
+            Comparator.comparingLong(Scheduled::dueMillis).thenComparing(Scheduled::item);
+
     private final long incarnation;
     private final Set<String> items = new HashSet<>();
     private final Set<String> claims = new HashSet<>();
@@ -34,12 +37,20 @@ final class QueueIndex {
     /** The items that wait for this client's {@link CrashRetrySlot}. A new listing forgets them. */
     private final Set<String> setAside = new HashSet<>();
 
-    /** The items that are due and available: not claimed, reserved, deferred or set aside. */
+    /** The items that this client's handler could not start, with the time of its first try. */
+    private final Map<String, Long> blockedSinceMillis = new HashMap<>();
+
+    /** The blocked items that are due and available, and wait for {@link #admitBlocked}. */
+    private final NavigableSet<Scheduled> blockedAndDue = new TreeSet<>(BY_DUE_TIME);
+
+    /** The blocked item that was admitted last. */
+    private @Nullable String admitted;
+
+    /** The items that are due and available: not claimed, reserved, deferred, set aside or waiting for admission. */
     private final NavigableSet<String> free;
 
     /** The items that become free when they are due, and the free ones whose yielders are still waiting. */
-    private final NavigableSet<Scheduled> scheduled =
-            new TreeSet<>(Comparator.comparingLong(Scheduled::dueMillis).thenComparing(Scheduled::item));
+    private final NavigableSet<Scheduled> scheduled = new TreeSet<>(BY_DUE_TIME);
 
     private final Map<String, Scheduled> scheduledByItem = new HashMap<>();
     private final Map<String, List<ItemNote>> notesByItem = new HashMap<>();
@@ -75,10 +86,11 @@ final class QueueIndex {
         return new QueueIndex(Comparator.naturalOrder(), 0, listedItems, List.of(), List.of(), Long.MAX_VALUE);
     }
 
-    /** Copies the items that this client has reserved or deferred from the index being replaced. */
+    /** Copies the items that this client has reserved, deferred or found blocked from the index being replaced. */
     void inherit(QueueIndex former) {
         former.reserved.forEach(name -> setReserved(name, true));
         former.deferred.forEach(this::defer);
+        former.blockedSinceMillis.forEach(this::block);
     }
 
     long incarnation() {
@@ -89,6 +101,7 @@ final class QueueIndex {
         if (!exists) {
             deferred.remove(name);
             setAside.remove(name);
+            blockedSinceMillis.remove(name);
         }
         set(items, name, exists);
     }
@@ -122,6 +135,41 @@ final class QueueIndex {
 
     void restoreSetAside() {
         List.copyOf(setAside).forEach(name -> set(setAside, name, false));
+    }
+
+    /**
+     * Marks an item as blocked, so that it becomes free only through {@link #admitBlocked}.
+     *
+     * @return since when the item has been blocked
+     */
+    long block(String name, long sinceMillis) {
+        if (items.contains(name) && blockedSinceMillis.putIfAbsent(name, sinceMillis) == null) {
+            free.remove(name);
+            update(name);
+        }
+        return blockedSinceMillis.getOrDefault(name, sinceMillis);
+    }
+
+    void unblock(String name) {
+        if (blockedSinceMillis.remove(name) != null) {
+            update(name);
+        }
+    }
+
+    int blockedCount() {
+        return blockedSinceMillis.size();
+    }
+
+    /**
+     * Frees the blocked item that has been due the longest, unless the previous one is still free. If they all became
+     * free when due, the first ones in the queue could be due again before the others have had a turn.
+     */
+    void admitBlocked() {
+        if (!blockedAndDue.isEmpty() && (admitted == null || !free.contains(admitted))) {
+            admitted = blockedAndDue.first().item();
+            free.add(admitted);
+            update(admitted);
+        }
     }
 
     /** Returns the clients that must leave an item to the others for now, because it has failed on them. */
@@ -253,6 +301,7 @@ final class QueueIndex {
         Scheduled former = scheduledByItem.remove(name);
         if (former != null) {
             scheduled.remove(former);
+            blockedAndDue.remove(former);
         }
         if (!items.contains(name)
                 || claims.contains(name)
@@ -265,19 +314,23 @@ final class QueueIndex {
         long due = dueMillis(name);
         if (due > nowMillis) {
             free.remove(name);
-            schedule(name, due);
+            schedule(scheduled, name, due);
+            return;
+        }
+        if (blockedSinceMillis.containsKey(name) && !free.contains(name)) {
+            schedule(blockedAndDue, name, due);
             return;
         }
         free.add(name);
         ItemNote yielding = yieldingNote(name);
         if (yielding != null) {
-            schedule(name, yielding.dueMillis() + RetryBackoff.YIELD_MILLIS);
+            schedule(scheduled, name, yielding.dueMillis() + RetryBackoff.YIELD_MILLIS);
         }
     }
 
-    private void schedule(String name, long millis) {
+    private void schedule(Set<Scheduled> target, String name, long millis) {
         Scheduled entry = new Scheduled(millis, name);
-        scheduled.add(entry);
+        target.add(entry);
         scheduledByItem.put(name, entry);
     }
 }

@@ -113,7 +113,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     /**
      * Returns the number of this delivery attempt, starting at 1. Attempts that ended with a release are not counted,
-     * nor are those of Curator consumers. See {@link WorkQueueOptions#withMaxAttempts}.
+     * nor are those of Curator consumers, or those in which a Spring listener did not get its lock.
+     * See {@link WorkQueueOptions#withMaxAttempts}.
      */
     public int attempt() {
         return claim.attempts().count();
@@ -321,6 +322,11 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
                 QueueLayout.PREFIX + QueueOrder.nameOfDueTime(notBefore.toEpochMilli()),
                 ItemCodec.encode(codec.encode(newValue), content.traceContext()));
         return writer.isReadable(next) ? settle(() -> delivery.postpone(next)) : writer.tooLarge(next);
+    }
+
+    /** See {@link ItemDispatcher.Delivery#putBack}. */
+    CompletableFuture<Void> putBackAsync(String reason) {
+        return settle(() -> delivery.putBack(reason));
     }
 
     private CompletableFuture<Void> settle(Supplier<CompletableFuture<Void>> settlement) {

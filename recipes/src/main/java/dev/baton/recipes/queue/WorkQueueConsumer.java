@@ -9,6 +9,7 @@ import dev.baton.client.internal.Durations;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.recipe.HandlerNotStartedException;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.internal.recipe.TracedHandler;
 import dev.baton.client.internal.recipe.TransactionalHandler;
@@ -226,7 +227,17 @@ public final class WorkQueueConsumer implements AutoCloseable {
                     failure);
             return new Outcome(release(item), /* overlaps= */ false);
         }
-        return settle(item, failure);
+        return failure instanceof HandlerNotStartedException reason ? putBack(item, reason) : settle(item, failure);
+    }
+
+    private Outcome putBack(WorkItem<?> item, HandlerNotStartedException reason) {
+        LOG.debug("a handler could not start; the attempt does not count item={} reason={}", item, reason.getMessage());
+        CompletableFuture<Void> settled = CallbackFuture.awaited(item.putBackAsync(String.valueOf(reason.getMessage())))
+                .exceptionally(error -> {
+                    takeFailures.failed("cannot delay an item whose handler could not start", error);
+                    return null;
+                });
+        return new Outcome(settled, /* overlaps= */ false);
     }
 
     /**
