@@ -30,6 +30,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  *   <li><b>Method security</b> runs before the lock is acquired, unless the application orders it after the bean's
  *       transaction advice.
  *   <li><b>Lock not acquired:</b> the method does not run, and the caller gets a {@link LockNotAcquiredException}.
+ *       A {@link QueueListener} gets its item again later.
  *   <li><b>Lock lost:</b> the transaction rolls back if the client cannot prove before the commit that it holds the
  *       lock, and the caller gets a {@link dev.baton.recipes.LockLostException}. A method without a transaction runs to
  *       completion before the exception is thrown.

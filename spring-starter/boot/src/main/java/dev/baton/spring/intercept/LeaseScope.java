@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One invocation of an annotated method, and the lease under which it runs.
  *
- * @param holder the lock, which nested calls share; null if the method takes no lock
+ * @param holder the lock, which nested calls share, or the delivery of a listener's item; otherwise null
  * @param outer the annotated method that made the call, if any
  * @param whole the lease that the method sees. It differs if the method has several locks, and so a scope for each
  */

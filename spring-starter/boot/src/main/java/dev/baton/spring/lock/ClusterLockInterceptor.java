@@ -1,9 +1,12 @@
 package dev.baton.spring.lock;
 
+import dev.baton.recipes.LockLostException;
 import dev.baton.spring.annotation.ClusterLock;
+import dev.baton.spring.annotation.LockNotAcquiredException;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Annotated;
 import dev.baton.spring.intercept.GuardedCall;
+import dev.baton.spring.intercept.ListenerLock;
 import dev.baton.spring.internal.AttributeCheck;
 import dev.baton.spring.transaction.ListenerCheck;
 import dev.baton.spring.transaction.OpenInView;
@@ -153,7 +156,17 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
         } else {
             keysOf(lock, call, target).forEach(key -> paths.add(properties.pathOf(name + ":" + key)));
         }
-        return locks.invoke(call, paths, timeout(call.method(), beans::resolveEmbeddedValue), properties.layout());
+        Duration timeout = timeout(call.method(), beans::resolveEmbeddedValue);
+        ListenerLock.Delivery delivery = ListenerLock.deliveryOf(call);
+        if (delivery == null) {
+            return locks.invoke(call, paths, timeout, properties.layout());
+        }
+        try {
+            return locks.invoke(delivery.track(call), paths, delivery.limit(timeout), properties.layout());
+        } catch (LockNotAcquiredException | LockLostException e) { // one lock can be lost during the wait for the next
+            delivery.lockFailed(e);
+            throw e;
+        }
     }
 
     private List<String> keysOf(ClusterLock lock, GuardedCall call, Object target) {

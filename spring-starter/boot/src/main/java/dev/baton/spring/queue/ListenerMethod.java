@@ -1,6 +1,7 @@
 package dev.baton.spring.queue;
 
 import dev.baton.client.DataCodec;
+import dev.baton.client.internal.recipe.HandlerNotStartedException;
 import dev.baton.client.internal.recipe.TracedHandler;
 import dev.baton.client.internal.recipe.TransactionalHandler;
 import dev.baton.recipes.queue.ItemHandler;
@@ -11,10 +12,12 @@ import dev.baton.spring.annotation.QueueListener;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Annotated;
 import dev.baton.spring.intercept.LeaseScope;
+import dev.baton.spring.intercept.ListenerLock;
 import dev.baton.spring.intercept.ProxyCheck;
 import dev.baton.spring.internal.AttributeCheck;
 import dev.baton.spring.transaction.TrackedTransaction;
 import dev.baton.spring.transaction.Transactions;
+import io.micrometer.observation.Observation;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.InvocationTargetException;
@@ -63,6 +66,7 @@ final class ListenerMethod implements ItemHandler<Object>, TracedHandler, Transa
     private final QueueListener annotation;
     private final Object bean;
     private final Method invocable;
+    private final ListenerLock lock;
 
     ListenerMethod(
             ConfigurableListableBeanFactory beans,
@@ -95,6 +99,7 @@ final class ListenerMethod implements ItemHandler<Object>, TracedHandler, Transa
         }
         this.bean = beans.getBean(beanName);
         this.invocable = invocable(type);
+        this.lock = new ListenerLock(method, type);
     }
 
     private String path() {
@@ -297,13 +302,26 @@ final class ListenerMethod implements ItemHandler<Object>, TracedHandler, Transa
     @Override
     public void handleInTrace(Object work, Consumer<Throwable> onFailure) throws Exception {
         WorkItem<?> item = (WorkItem<?>) work;
-        queues.observeHandler(queue, item).observeChecked(() -> invoke(item, onFailure));
+        ListenerLock.Delivery delivery = lock.newDelivery();
+        Observation observation = queues.observeHandler(queue, item).lowCardinalityKeyValue("started", "true");
+        observation.observeChecked(() -> {
+            invoke(item, delivery, onFailure);
+            observation.lowCardinalityKeyValue("started", String.valueOf(delivery.refusal() == null));
+        });
+        RuntimeException refusal = delivery.refusal();
+        if (refusal != null) {
+            throw new HandlerNotStartedException(refusal); // outside the observation, which would count it as an error
+        }
     }
 
-    private void invoke(WorkItem<?> item, Consumer<Throwable> onFailure) throws Exception {
+    private void invoke(WorkItem<?> item, ListenerLock.Delivery delivery, Consumer<Throwable> onFailure)
+            throws Exception {
         try {
-            await(LeaseScope.call(item, null, () -> invocable.invoke(bean, arguments(item))));
+            await(LeaseScope.call(item, delivery, () -> invocable.invoke(bean, arguments(item))));
         } catch (Throwable thrown) {
+            if (delivery.refusal() != null) {
+                return;
+            }
             Throwable error = thrown instanceof InvocationTargetException || thrown instanceof ExecutionException
                     ? Objects.requireNonNullElse(thrown.getCause(), thrown)
                     : thrown;
