@@ -50,9 +50,8 @@ final class ItemChooser implements QueueWatch.Target {
     private static final ExponentialBackoff SWEEP_BACKOFF =
             new ExponentialBackoff(Duration.ofSeconds(2), Duration.ofMinutes(5));
 
-    // A blocked item is delayed by up to the first value, plus the second for each blocked item. This bounds the rate
-    // of
-    // tries, however many items there are.
+    // A blocked item is delayed by up to the first value, plus the second for each blocked item. This bounds the
+    // rate of tries, however many items there are.
     private static final Duration BLOCKED_DELAY = Duration.ofSeconds(1);
     private static final Duration BLOCKED_DELAY_PER_ITEM = Duration.ofMillis(30);
 
