@@ -377,7 +377,7 @@ public final class OutboxRelay implements AutoCloseable {
         List<Row> retries =
                 current == null ? List.of() : lockRows(connection, current.from, current.to, current.refusing);
         Set<Long> failed = putRows(
-                connection, Stream.concat(newRows.stream(), retries.stream()).toList());
+                connection, Stream.concat(retries.stream(), newRows.stream()).toList());
         if (current != null && !current.advance(retries, failed)) {
             pass = null;
             // Pause before the next pass, because skipping a backlog is work for the database.
