@@ -17,9 +17,10 @@ import java.util.Objects;
  *       fencing token than all previous runs.
  *   <li><b>Operators</b> can trigger, cancel, pause and resume a job for all instances with {@link ScheduledJob} and
  *       {@link JobInspector}.
- *   <li><b>If the schedule changes</b>, the schedule of the most recently started instance takes effect, beginning with
- *       its first occurrence after the change. Instances with a different schedule start no scheduled runs while one
- *       with that schedule is up.
+ *   <li><b>If the schedule changes</b>, the schedule of the most recently started or
+ *       {@linkplain ScheduledJob#reschedule rescheduled} instance takes effect, beginning with its first occurrence
+ *       after the change. Instances with a different schedule start no scheduled runs while one with that schedule is
+ *       up.
  *   <li><b>If the instances' clocks differ</b>, the instance with the fastest clock runs the job, but at most five
  *       seconds early by the server's clock. An instance whose clock is further off logs a warning.
  *   <li><b>If the last run is in the future</b> by both the instance's clock and the server's, the scheduler logs a

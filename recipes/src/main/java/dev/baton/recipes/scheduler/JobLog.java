@@ -13,7 +13,7 @@ final class JobLog {
     private static final SafeLogger LOG = SafeLogger.of(ScheduledJob.class);
 
     final String path;
-    private final int maxAttempts;
+    private volatile int maxAttempts;
 
     /** The fencing token of the latest attempt whose exception was logged as an error. */
     private volatile long reportedToken;
@@ -21,6 +21,17 @@ final class JobLog {
     JobLog(String path, int maxAttempts) {
         this.path = path;
         this.maxAttempts = maxAttempts;
+    }
+
+    void rescheduled(JobSpec before, JobSpec now) {
+        maxAttempts = now.maxAttempts();
+        if (!now.hasScheduleOf(before)) {
+            LOG.info(
+                    "the schedule of a job has changed from '{}' to '{}' path={}",
+                    before.schedule(),
+                    now.schedule(),
+                    path);
+        }
     }
 
     void starting(JobRun run) {

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * it. A retry takes the same path too, but has the lowest priority.
  *
  * <p>The state names the schedule in effect, and only instances with that schedule start scheduled runs. An instance
- * installs its own schedule once when it joins, and again whenever no live instance has the one in effect. The state
- * machine does no I/O and handles one event at a time.
+ * installs its own schedule once when it joins or is rescheduled, and again whenever no live instance has the one in
+ * effect. The state machine does no I/O and handles one event at a time.
  */
 final class JobMachine {
     /**
@@ -109,9 +109,9 @@ final class JobMachine {
     private static final long FUTURE_MILLIS = 60_000;
 
     private final Commands commands;
-    private final JobSpec spec;
     private final long lateMillis;
     private final String instance;
+    private JobSpec spec;
     private Phase phase = Phase.WAITING;
     private long token;
 
@@ -202,6 +202,22 @@ final class JobMachine {
     /** Reports that this instance's registration, including its schedule, is now visible to other instances. */
     void registered() {
         registered = true;
+        changed();
+    }
+
+    /**
+     * Replaces the job's schedule and options, except for the initial delay. With a different schedule, this instance
+     * joins anew, and the driver calls {@link #registered} again.
+     */
+    void reschedule(JobSpec newSpec) {
+        if (!newSpec.hasScheduleOf(spec)) {
+            registered = false;
+            joined = false;
+        }
+        // A schedule function may have changed although its description has not.
+        verified = false;
+        writesNextTime = false; // a write in flight says nothing about the new schedule
+        spec = newSpec;
         changed();
     }
 

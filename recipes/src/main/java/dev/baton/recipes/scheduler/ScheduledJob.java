@@ -57,13 +57,9 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
     private static final int HUNG_TASKS_MAX = 3;
 
     private final InstantSource clock;
-    private final JobSpec spec;
+    private final String instance;
     private final JobTask task;
     private final Mutex mutex;
-
-    /** Tells other instances that this one is alive, and which schedule it has. */
-    private final PersistentNode registration;
-
     private final JobLog log;
     private final FailureLog failures;
     private final ClockCheck clockCheck;
@@ -76,6 +72,10 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
     private final Executor steps;
 
     private final JobMachine machine;
+
+    /** Tells other instances that this one is alive, and which schedule it has. */
+    private PersistentNode registration;
+
     private int version;
     private boolean exists;
     private JobState lastRead = JobState.NEW;
@@ -94,6 +94,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
     private int tasks;
 
     // volatile because any thread may read it
+    private volatile JobSpec spec;
     private volatile @Nullable JobState observed;
     private volatile boolean readRefused;
     private volatile @Nullable JobAttempt attempt;
@@ -103,6 +104,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
         super(client, path);
         this.steps = context.newWorker();
         this.clock = clock;
+        this.instance = instance;
         this.spec = spec;
         this.task = task;
         this.log = new JobLog(path, spec.maxAttempts());
@@ -110,11 +112,15 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
         this.clockCheck = new ClockCheck(LOG, path, "a job may run late");
         LockOptions owner = LockOptions.DEFAULT.withOwner(LockOwner.of("scheduler", instance));
         this.mutex = Mutex.on(this.client, path + "/lock", owner);
-        this.registration = PersistentNode.on(
-                this.client,
+        this.registration = newRegistration();
+        this.machine = new JobMachine(spec, MISFIRE_THRESHOLD.toMillis(), instance, new Commands());
+    }
+
+    private PersistentNode newRegistration() {
+        return PersistentNode.on(
+                client,
                 path + "/" + INSTANCES + "/" + prefixOf(spec.schedule()) + UUID.randomUUID(),
                 instance.getBytes(StandardCharsets.UTF_8));
-        this.machine = new JobMachine(spec, MISFIRE_THRESHOLD.toMillis(), instance, new Commands());
     }
 
     /**
@@ -129,30 +135,74 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
 
     void start() {
         lastMillis = clock.millis();
-        if (spec.nextAfter(lastMillis) == Long.MAX_VALUE) {
-            LOG.warn("the schedule of a job has no future time, so the job will not run path={} spec={}", path, spec);
-        }
+        warnIfNeverDue(lastMillis);
         steps.execute(() -> {
-            // Use a listener rather than the created() future, which fails permanently if the server rejects the first
-            // attempt to create the znode.
-            registration.addListener(new PersistentNodeListener() {
-                @Override
-                public void onPresent(String node, long fencingToken) {
-                    steps.execute(machine::registered);
-                }
-
-                @Override
-                public void onAbsent(AbsentReason reason) {
-                    // Nothing to do: the client recreates the znode, and logs any rejection.
-                }
-            });
-            registration.start();
+            register(registration);
             watch = NodeWatch.start(client, state, snapshot -> steps.execute(() -> observe(snapshot)));
             if (!spec.initialDelay().isZero()) {
                 initialDelay =
                         context.scheduleWhileOpen(spec.initialDelay(), () -> steps.execute(machine::delayElapsed));
             }
             machine.tick();
+        });
+    }
+
+    private void warnIfNeverDue(long nowMillis) {
+        if (spec.nextAfter(nowMillis) == Long.MAX_VALUE) {
+            LOG.warn("the schedule of a job has no future time, so the job will not run path={} spec={}", path, spec);
+        }
+    }
+
+    private void register(PersistentNode node) {
+        // Use a listener rather than the created() future, which fails permanently if the server rejects the first
+        // attempt to create the znode.
+        node.addListener(new PersistentNodeListener() {
+            @Override
+            public void onPresent(String znode, long fencingToken) {
+                steps.execute(() -> {
+                    if (node == registration) {
+                        machine.registered();
+                    }
+                });
+            }
+
+            @Override
+            public void onAbsent(AbsentReason reason) {
+                // Nothing to do: the client recreates the znode, and logs any rejection.
+            }
+        });
+        node.start();
+    }
+
+    /**
+     * Replaces the job's schedule and options on this instance, and returns immediately. This neither interrupts a run
+     * nor starts one. A different schedule takes effect for all instances as soon as no run is in progress, beginning
+     * with its next occurrence.
+     *
+     * <p>The new initial delay is ignored, and an attempt in progress keeps its timeout. Has no effect on a closed job.
+     *
+     * @throws IllegalArgumentException if the name is not that of this job
+     */
+    public void reschedule(JobSpec newSpec) {
+        if (!newSpec.name().equals(name())) {
+            throw new IllegalArgumentException("cannot rename the job " + path + " to '" + newSpec.name()
+                    + "'; close it and schedule a new one instead");
+        }
+        steps.execute(() -> {
+            if (closing) {
+                return;
+            }
+            JobSpec before = spec;
+            spec = newSpec;
+            log.rescheduled(before, newSpec);
+            if (!newSpec.hasScheduleOf(before)) {
+                warnIfNeverDue(nowMillis());
+                PersistentNode previous = registration;
+                registration = newRegistration();
+                register(registration);
+                previous.close();
+            }
+            machine.reschedule(newSpec);
         });
     }
 

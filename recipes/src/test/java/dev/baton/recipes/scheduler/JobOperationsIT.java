@@ -96,6 +96,36 @@ class JobOperationsIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds
+    void aRescheduledInstanceFinishesItsRunAndThenOverridesTheOthers(BackEnd kind) throws Exception {
+        JobInspector operator = JobInspector.on(client(kind));
+        ScheduledJob changing = schedule(client(kind), IN_YEARS, this::workUntilPermitted);
+        changing.runNow();
+        JobContext run = nextRun();
+        String original = changing.status().schedule();
+        ScheduledJob other = schedule(client(kind), IN_YEARS, this::workUntilPermitted);
+        await("two instances").atMost(LIMIT).until(() -> operator.instanceCount(job) == 2);
+
+        changing.reschedule(JobSpec.ofFixedDelay("job", Duration.ofDays(1)));
+        assertThat(other.status().running()).isPresent();
+        assertThat(run.isCancelled()).isFalse();
+        permits.add(true);
+        awaitStatus(other, status -> status.schedule().endsWith("after each run"));
+
+        changing.reschedule(IN_YEARS);
+        assertThat(awaitStatus(other, status -> status.schedule().equals(original))
+                        .history())
+                .extracting(JobRun::outcome)
+                .containsExactly(JobOutcome.DONE);
+        assertThatThrownBy(() -> changing.reschedule(JobSpec.of("other", Duration.ofDays(1))))
+                .hasMessageContaining("cannot rename");
+
+        get(changing.closeAsync());
+        changing.reschedule(JobSpec.of("job", Duration.ofDays(1)));
+        await("no leftover registration").atMost(LIMIT).until(() -> operator.instanceCount(job) == 1);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
     void aRequestAndAPauseWaitForTheNextInstance(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
         JobInspector operator = JobInspector.on(client(kind));

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
@@ -75,6 +76,99 @@ class JobSchedulesTest {
         runUntil(newRun);
 
         assertThat(runs).isEqualTo(oldRun == null ? List.of(newRun) : List.of(oldRun, newRun));
+    }
+
+    @ParameterizedTest
+    @MethodSource("changes")
+    void reschedulingRunsNoTimeThatHasPassed(JobSpec before, JobSpec after, String oldRun, String newRun) {
+        Instance only = new Instance(before);
+        runUntil("01T10:00");
+        only.reschedule(after.withMisfire(MisfirePolicy.RUN_ALL));
+        runUntil(newRun);
+
+        assertThat(runs).isEqualTo(oldRun == null ? List.of(newRun) : List.of(oldRun, newRun));
+    }
+
+    @Test
+    void theLatestChangeAppliesWhileInstancesDisagree() {
+        new Instance(AT_3);
+        Instance changing = new Instance(AT_3);
+        runUntil("01T12:00");
+        changing.reschedule(AT_9);
+        runUntil("02T12:00");
+        changing.reschedule(AT_3);
+        runUntil("03T12:00");
+
+        assertThat(runs).containsExactly("01T03:00", "02T09:00", "03T03:00");
+    }
+
+    @Test
+    void theSameScheduleAgainIsNoChange() {
+        Instance old = new Instance(AT_3);
+        new Instance(AT_9);
+        old.reschedule(cron("0 3 * * *"));
+        runUntil("01T12:00");
+
+        assertThat(runs).containsExactly("01T09:00");
+    }
+
+    @Test
+    void reschedulingDuringARunWaitsForItsEnd() {
+        hanging = true;
+        Instance running = new Instance(AT_3);
+        Instance other = new Instance(AT_3);
+        runUntil("01T03:30");
+        running.reschedule(cron("0 * * * *"));
+        other.reschedule(running.spec);
+        runUntil("01T05:30");
+        hanging = false;
+        running.machine.ran(JobOutcome.DONE, "", now);
+        runUntil("01T06:30");
+
+        assertThat(runs).containsExactly("01T03:00", "01T06:00");
+        assertThat(status().history()).allMatch(run -> run.outcome() == JobOutcome.DONE);
+    }
+
+    @Test
+    void reschedulingNeitherEndsNorRestartsTheInitialDelay() {
+        Instance only = new Instance(AT_3.withInitialDelay(Duration.ofHours(4)));
+        only.reschedule(cron("0 * * * *"));
+        runUntil("01T04:00");
+        only.machine.delayElapsed();
+        only.reschedule(AT_9.withInitialDelay(Duration.ofDays(1)));
+        runUntil("01T12:00");
+
+        assertThat(runs).containsExactly("01T09:00");
+    }
+
+    /** An instance is always up and runs take no time, so a run that starts late could only come from a change. */
+    @Test
+    void noSequenceOfChangesAndRestartsFiresARun() {
+        List<JobSpec> specs = Stream.of(
+                        AT_3,
+                        AT_9,
+                        cron("0 * * * *"),
+                        JobSpec.of("job", Duration.ofMinutes(20)),
+                        JobSpec.ofFixedDelay("job", Duration.ofMinutes(45)))
+                .map(spec -> spec.withMisfire(MisfirePolicy.RUN_ALL))
+                .toList();
+        Random random = new Random(1);
+        List.of(AT_3, AT_3, AT_9).forEach(Instance::new);
+        for (int step = 0; step < 400; step++) {
+            int runsBefore = runs.size();
+            Instance instance = instances.get(random.nextInt(instances.size()));
+            JobSpec spec = specs.get(random.nextInt(specs.size()));
+            if (random.nextInt(4) == 0) {
+                instance.close();
+                new Instance(spec);
+            } else {
+                instance.reschedule(spec);
+            }
+            assertThat(runs).hasSize(runsBefore);
+            runUntil(now + random.nextInt(7_200_000));
+            assertThat(status().history()).allMatch(run -> run.started().equals(run.due()));
+        }
+        assertThat(runs).hasSizeGreaterThan(100).doesNotHaveDuplicates();
     }
 
     @Test
@@ -404,7 +498,10 @@ class JobSchedulesTest {
     }
 
     private void runUntil(String dayAndTime) {
-        long end = time(dayAndTime).toEpochMilli();
+        runUntil(time(dayAndTime).toEpochMilli());
+    }
+
+    private void runUntil(long end) {
         while (true) {
             deliverReplies();
             long next = instances.stream().mapToLong(one -> one.wakeAt).min().orElse(Long.MAX_VALUE);
@@ -428,7 +525,7 @@ class JobSchedulesTest {
     }
 
     private final class Instance implements JobMachine.Commands {
-        final JobSpec spec;
+        JobSpec spec;
         final JobMachine machine;
         final List<JobRun> reported = new ArrayList<>();
         long wakeAt = Long.MAX_VALUE;
@@ -438,6 +535,16 @@ class JobSchedulesTest {
             machine = new JobMachine(spec, 60_000, "instance", this);
             instances.add(this);
             machine.registered();
+            deliverReplies();
+        }
+
+        void reschedule(JobSpec newSpec) {
+            boolean registers = !newSpec.hasScheduleOf(spec);
+            spec = newSpec;
+            machine.reschedule(newSpec);
+            if (registers) {
+                replies.add(machine::registered);
+            }
             deliverReplies();
         }
 
