@@ -21,15 +21,19 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <ul>
  *   <li><b>Guarantee:</b> the method runs at most once for each scheduled time, or up to {@link #maxAttempts()} times,
  *       as described in {@link dev.baton.recipes.scheduler.DistributedScheduler}. If all instances were down at a
- *       scheduled time, the method runs once when the first one is ready; see {@link #misfire()}. A changed schedule
- *       takes effect from its first scheduled time after the change.
+ *       scheduled time, the method runs once when the first one is ready; see {@link #misfire()}.
+ *   <li><b>Refresh:</b> the attributes follow a change of Baton's configuration and a refresh by Spring Cloud, except
+ *       for the name and the initial delay. A change neither interrupts a run nor starts one: the new schedule begins
+ *       with its next time after any run in progress. Baton's configuration refuses an invalid change. After one from
+ *       Spring Cloud, the job keeps its schedule and logs an error.
  *   <li><b>Run now, cancel, pause and resume:</b> see {@link dev.baton.spring.job.BatonJobRegistry}.
  *   <li><b>Graceful shutdown:</b> when the application shuts down, no new run starts, and the current one may finish
  *       within {@code spring.lifecycle.timeout-per-shutdown-phase}.
  *   <li><b>Threads:</b> each run has its own thread, which the scheduler interrupts after that timeout or
  *       {@link #timeout()}, or when the job's lock may be lost. It then also cancels a future, a publisher or a
  *       coroutine. Publishers and coroutines start on Reactor's {@code boundedElastic} scheduler. Like
- *       {@code @Scheduled}, a job keeps the JVM alive until the context is closed.
+ *       {@code @Scheduled}, a job keeps the JVM alive until the context is closed. Unlike it, a job does not apply the
+ *       application's {@code TaskDecorator}.
  *   <li><b>Errors:</b> the scheduler logs an exception and adds it to the history of the job. A run that fails and
  *       will not be retried is logged at ERROR, unless an operator has cancelled it.
  *   <li><b>Fencing token:</b> available from {@link CurrentLease#fencingToken()}. It increases with each attempt.
@@ -67,8 +71,8 @@ public @interface ClusterScheduled {
     /**
      * A cron expression in the syntax of Spring's {@link org.springframework.scheduling.support.CronExpression}. With
      * five fields, the seconds field is 0. The value {@code -} disables the job on this instance, and so does a date
-     * that never comes, such as February 31. When the job is enabled again, {@link #misfire()} applies to the times that
-     * it has missed.
+     * that never comes, such as February 31. A run in progress continues. When the job is enabled again with the same
+     * schedule, {@link #misfire()} applies to the times that it has missed.
      */
     String cron() default "";
 

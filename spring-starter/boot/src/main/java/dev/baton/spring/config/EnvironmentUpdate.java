@@ -1,5 +1,7 @@
 package dev.baton.spring.config;
 
+import dev.baton.spring.internal.ConfigChangeListener;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -86,6 +88,9 @@ final class EnvironmentUpdate {
             return problems;
         }
         Map<ConfigSource, Map<String, String>> previous = new HashMap<>(applied);
+        Collection<ConfigChangeListener> followers =
+                context.getBeansOfType(ConfigChangeListener.class, false, false).values();
+        followers.forEach(ConfigChangeListener::beforeChange);
         try {
             Set<String> keys = switchTo(changes);
             LOG.info("the configuration has changed keys={}", keys);
@@ -99,6 +104,8 @@ final class EnvironmentUpdate {
                 LOG.warn("the refresh also failed with the previous configuration", again);
             }
             return new TreeSet<>(RefusedChangeException.reasonsOf(e));
+        } finally {
+            followers.forEach(ConfigChangeListener::afterChange);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.spring.recipes.RecipeListener;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.search.Search;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,18 @@ final class BatonJobMetrics implements MeterBinder, RecipeListener {
     public void onStarted(Object recipe) {
         if (recipe instanceof ScheduledJob job && jobs.put(job.path(), job) == null) {
             registries.forEach(registry -> bind(job.path(), registry));
+        }
+    }
+
+    /** Removes the job's meters, which would otherwise raise an alert although the job is not meant to run. */
+    @Override
+    public void onDisabled(Object recipe) {
+        if (recipe instanceof ScheduledJob job && jobs.remove(job.path(), job)) {
+            registries.forEach(registry -> Search.in(registry)
+                    .name(name -> name.startsWith("baton.job."))
+                    .tag("path", job.path())
+                    .meters()
+                    .forEach(registry::remove));
         }
     }
 

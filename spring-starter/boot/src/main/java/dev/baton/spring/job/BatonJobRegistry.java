@@ -17,7 +17,8 @@ import org.springframework.beans.factory.ObjectProvider;
  *
  * <p>The registry contains the {@code @ClusterScheduled} methods and the jobs that are beans or managed by a
  * {@link RecipeLifecycle}, from the moment the application is ready until it begins to shut down. It has the methods
- * even if {@code baton.jobs.enabled} is false, since other instances may run them. Thread-safe.
+ * even if {@code baton.jobs.enabled} is false, since other instances may run them. A job whose cron expression is
+ * {@code -} is missing until it is first enabled. Thread-safe.
  */
 public final class BatonJobRegistry {
     private final ObjectProvider<RecipeSource> sources;

@@ -19,6 +19,7 @@ import dev.baton.spring.intercept.ReactiveCalls;
 import dev.baton.spring.intercept.ResultCheck;
 import dev.baton.spring.intercept.Stages;
 import dev.baton.spring.internal.AttributeCheck;
+import dev.baton.spring.internal.ConfigChangeListener;
 import dev.baton.spring.internal.ScopedPath;
 import dev.baton.spring.recipes.RecipeListener;
 import dev.baton.spring.recipes.RecipeSource;
@@ -28,8 +29,12 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +54,9 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextAware;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.Ordered;
 import org.springframework.core.ReactiveAdapter;
@@ -57,10 +65,20 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringValueResolver;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Finds {@link ClusterScheduled} methods and schedules them when the application is ready. */
+/**
+ * Finds {@link ClusterScheduled} methods, schedules them when the application is ready, and reads their attributes again
+ * when the configuration changes.
+ */
 final class ClusterJobs
-        implements AttributeCheck, BeanPostProcessor, Ordered, RecipeSource, SmartInitializingSingleton {
+        implements ApplicationContextAware,
+                AttributeCheck,
+                BeanPostProcessor,
+                ConfigChangeListener,
+                Ordered,
+                RecipeSource,
+                SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJobs.class);
+    private static final Duration NO_TIMEOUT = ChronoUnit.FOREVER.getDuration();
 
     private final ConfigurableListableBeanFactory beans;
     private final AnnotatedMethods<ClusterScheduled> annotated = new AnnotatedMethods<>(ClusterScheduled.class);
@@ -70,10 +88,16 @@ final class ClusterJobs
     private final Supplier<ObservationRegistry> observations;
     private final Map<String, Job> found = new ConcurrentHashMap<>();
 
-    /** Each value is a {@link ScheduledJob}, unless jobs are switched off on this instance. */
+    /** Each value is a {@link ScheduledJob}, unless the job is switched off or disabled on this instance. */
     private final Map<String, JobControl> scheduled = new ConcurrentHashMap<>();
 
+    /** The jobs that have been disabled, but may still be finishing a run. */
+    private final Set<ScheduledJob> draining = ConcurrentHashMap.newKeySet();
+
     private final Set<String> beansWithJobs = ConcurrentHashMap.newKeySet();
+
+    /** The methods whose jobs have been added, with the names of their beans. */
+    private final Set<Map.Entry<String, Method>> added = ConcurrentHashMap.newKeySet();
 
     /**
      * Job names by method, in a fixed order. Resolved once, so that a refresh cannot move a direct call to another
@@ -87,9 +111,22 @@ final class ClusterJobs
     /** The runs that have started but have not entered the job's method yet. */
     private final Set<FencedLease> starting = ConcurrentHashMap.newKeySet();
 
-    private boolean running; // guarded by this
+    /** The current schedule of each job, or empty while it is disabled. */
+    private final Map<String, Optional<JobSpec>> specs = new ConcurrentHashMap<>();
 
-    private record Job(String name, JobSpec spec, String beanName, Object bean, Method method) {}
+    /** Why the current attributes of a job are not valid, for the jobs that keep an earlier schedule. */
+    private final Map<String, String> problems = new ConcurrentHashMap<>();
+
+    private @Nullable ConfigurableApplicationContext context;
+
+    // guarded by this
+    private boolean running;
+    private long startNanos;
+    private boolean changing;
+    private long refreshCount;
+
+    /** The parts of a job that a refresh does not change. */
+    private record Job(String name, Duration initialDelay, ClusterScheduled annotation, Object bean, Method method) {}
 
     /**
      * Creates the processor.
@@ -105,6 +142,11 @@ final class ClusterJobs
                 .enabled();
         ObjectProvider<ObservationRegistry> registry = beans.getBeanProvider(ObservationRegistry.class);
         this.observations = () -> registry.getIfUnique(() -> ObservationRegistry.NOOP);
+    }
+
+    @Override
+    public void setApplicationContext(ApplicationContext applicationContext) {
+        context = (ConfigurableApplicationContext) applicationContext;
     }
 
     /** Runs after all processors that create proxies, so that transactions and locks apply to the jobs. */
@@ -132,15 +174,14 @@ final class ClusterJobs
     }
 
     private void addJobs(String beanName, Object bean, Class<?> type) {
-        Map<Method, ClusterScheduled> methods = annotated.in(type);
-        for (Method method : methods.keySet()) {
-            Annotated.all(method, ClusterScheduled.class)
-                    .forEach(annotation -> add(beanName, bean, method, annotation));
-            var unused = namesOf(method);
-        }
-        if (!methods.isEmpty()) {
-            beansWithJobs.add(beanName);
-            scheduleIfRunning();
+        for (Method method : annotated.in(type).keySet()) {
+            // A prototype has many instances, and the first one runs the job.
+            if (added.add(Map.entry(beanName, method))) {
+                Annotated.all(method, ClusterScheduled.class).forEach(annotation -> add(bean, method, annotation));
+                var unused = namesOf(method);
+                beansWithJobs.add(beanName);
+                scheduleIfRunning();
+            }
         }
     }
 
@@ -160,7 +201,10 @@ final class ClusterJobs
                 }
             }
         });
-        if (found.isEmpty()) {
+        // Add the listener this late so that it runs after the one that rebinds @ConfigurationProperties beans, which
+        // an expression may read.
+        Objects.requireNonNull(context).addApplicationListener(new SpringCloudRefreshListener(this::refresh));
+        if (!hasEnabledJob()) {
             return;
         }
         if (!enabled) {
@@ -173,28 +217,23 @@ final class ClusterJobs
         }
     }
 
+    private boolean hasEnabledJob() {
+        return specs.values().stream().anyMatch(Optional::isPresent);
+    }
+
     private @Nullable BatonClient client() {
         return beans.getBeanProvider(BatonClient.class).getIfAvailable();
     }
 
-    private void add(String beanName, Object bean, Method method, ClusterScheduled annotation) {
+    private void add(Object bean, Method method, ClusterScheduled annotation) {
         JobSpecReader reader = new JobSpecReader(annotation, new EmbeddedValueResolver(beans));
-        Optional<JobSpec> spec = specOf(reader, method);
-        if (spec.isEmpty()) {
-            if (!names.containsKey(method)) { // only for the first instance of a prototype
-                LOG.info(
-                        "a job is disabled, because its cron expression is \"-\" or never matches name={}",
-                        reader.name());
-            }
-            return;
-        }
+        // Check the name of a disabled job too, because a refresh can enable it.
         String name = Annotated.name(ClusterScheduled.class, method, reader::name);
+        Optional<JobSpec> spec = specOf(reader, name, method);
         Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
         ReflectionUtils.makeAccessible(invocable);
-        Job job = new Job(name, spec.get(), beanName, bean, invocable);
-        Job other = found.putIfAbsent(name, job);
-        // a prototype has many instances, and the first one runs the job
-        if (other != null && !(other.beanName().equals(beanName) && other.bean() != bean)) {
+        Job other = found.putIfAbsent(name, new Job(name, reader.initialDelay(), annotation, bean, invocable));
+        if (other != null) {
             throw JobCheck.refusal(
                     method,
                     "the name " + name + " is already used by "
@@ -202,22 +241,92 @@ final class ClusterJobs
                             + other.method().getName(),
                     "Give each job its own name.");
         }
+        specs.putIfAbsent(name, spec);
+        if (spec.isEmpty()) {
+            logDisabled(name);
+        }
+    }
+
+    private static void logDisabled(String name) {
+        LOG.info("a job is disabled, because its cron expression is \"-\" or never matches name={}", name);
     }
 
     @Override
     public void checkAttributes(StringValueResolver resolver) {
-        for (Method method : names.keySet()) {
-            for (ClusterScheduled annotation : Annotated.all(method, ClusterScheduled.class)) {
-                var unused = specOf(new JobSpecReader(annotation, resolver), method);
+        for (Job job : found.values()) {
+            try {
+                JobSpecReader reader = new JobSpecReader(job.annotation(), resolver);
+                var unused = specOf(reader, reader.name(), job.method());
+            } catch (RuntimeException e) {
+                // A problem that came from another source must not hide those of the remaining jobs.
+                if (!String.valueOf(e.getMessage()).equals(problems.get(job.name()))) {
+                    throw e;
+                }
             }
         }
     }
 
-    private static Optional<JobSpec> specOf(JobSpecReader reader, Method method) {
+    private static Optional<JobSpec> specOf(JobSpecReader reader, String name, Method method) {
         try {
-            return reader.spec();
+            return reader.spec(name);
         } catch (IllegalArgumentException e) {
             throw JobCheck.refusal(method, String.valueOf(e.getMessage()), "Correct the annotation.");
+        }
+    }
+
+    @Override
+    public synchronized void beforeChange() {
+        changing = true;
+    }
+
+    @Override
+    public void afterChange() {
+        synchronized (this) {
+            changing = false;
+        }
+        refresh();
+    }
+
+    /** Reads the attributes of all jobs again, and applies those that are valid. */
+    private void refresh() {
+        long number;
+        synchronized (this) {
+            if (changing) {
+                return;
+            }
+            number = ++refreshCount;
+        }
+        // Read outside the monitor, because an expression may create beans.
+        Map<String, Optional<JobSpec>> latest = new HashMap<>();
+        found.values().forEach(job -> reread(job, latest));
+        synchronized (this) {
+            if (changing || number != refreshCount) {
+                return; // a later refresh reads newer values
+            }
+            specs.putAll(latest);
+        }
+        try {
+            scheduleIfRunning();
+        } catch (RuntimeException e) {
+            // For example, the first job has been enabled in an application without a scope.
+            LOG.error("cannot schedule the jobs after a configuration change", e);
+        }
+    }
+
+    private void reread(Job job, Map<String, Optional<JobSpec>> latest) {
+        try {
+            JobSpecReader reader = new JobSpecReader(job.annotation(), new EmbeddedValueResolver(beans));
+            latest.put(job.name(), specOf(reader, job.name(), job.method()));
+            problems.remove(job.name());
+        } catch (RuntimeException e) {
+            String problem = String.valueOf(e.getMessage());
+            // Log a problem only once, since each refresh publishes several events.
+            if (!problem.equals(problems.put(job.name(), problem))) {
+                LOG.error(
+                        "a job keeps its schedule, because its new configuration is invalid name={} reason={}",
+                        job.name(),
+                        problem);
+            }
         }
     }
 
@@ -267,15 +376,16 @@ final class ClusterJobs
     ClusterJobs start() {
         synchronized (this) {
             running = true;
+            startNanos = System.nanoTime();
         }
         scheduleIfRunning();
         return this;
     }
 
-    /** Schedules the jobs that are not scheduled yet. Beans created after the application is ready can add more. */
+    /** Brings the scheduled jobs in line with their specs. Beans created after the application is ready can add more. */
     private void scheduleIfRunning() {
         synchronized (this) {
-            if (!running || found.isEmpty()) {
+            if (!running || (scheduled.isEmpty() && !hasEnabledJob())) {
                 return;
             }
         }
@@ -284,17 +394,45 @@ final class ClusterJobs
             return;
         }
         DistributedScheduler scheduler = DistributedScheduler.on(client, root.get(), instance);
+        JobInspector inspector = JobInspector.on(client);
+        List<ScheduledJob> disabled = new ArrayList<>();
         synchronized (this) {
-            if (running) {
-                found.forEach((name, job) -> scheduled.computeIfAbsent(
-                        name,
-                        absent -> enabled
-                                ? scheduler.schedule(job.spec(), new Task(job))
-                                : JobInspector.on(client).job(root.get() + "/" + name)));
+            if (!running) {
+                return;
             }
+            specs.forEach((name, spec) -> {
+                if (scheduled.get(name) instanceof ScheduledJob current) {
+                    spec.ifPresentOrElse(current::reschedule, () -> {
+                        disable(current, inspector);
+                        disabled.add(current);
+                    });
+                } else if (spec.isPresent()) {
+                    scheduled.put(
+                            name,
+                            enabled
+                                    ? schedule(scheduler, Objects.requireNonNull(found.get(name)), spec.get())
+                                    : inspector.job(root.get() + "/" + name));
+                }
+            });
         }
-        beans.getBeanProvider(RecipeListener.class)
-                .forEach(listener -> recipes().forEach(listener::onStarted));
+        beans.getBeanProvider(RecipeListener.class).forEach(listener -> {
+            disabled.forEach(listener::onDisabled);
+            recipes().forEach(listener::onStarted);
+        });
+    }
+
+    private ScheduledJob schedule(DistributedScheduler scheduler, Job job, JobSpec spec) {
+        // The initial delay counts from when the application became ready, even if the job is enabled later.
+        Duration left = job.initialDelay().minusNanos(System.nanoTime() - startNanos);
+        return scheduler.schedule(spec.withInitialDelay(left.isNegative() ? Duration.ZERO : left), new Task(job));
+    }
+
+    /** Lets the current run finish, and keeps the job in the registry so that an operator can still cancel that run. */
+    private void disable(ScheduledJob job, JobInspector inspector) {
+        logDisabled(job.name());
+        scheduled.put(job.name(), inspector.job(job.path()));
+        draining.add(job);
+        var unused = job.closeAsync(NO_TIMEOUT).whenComplete((done, error) -> draining.remove(job));
     }
 
     private final class Task implements JobTask, TracedHandler {
@@ -378,7 +516,7 @@ final class ClusterJobs
         List<ScheduledJob> open;
         synchronized (this) {
             running = false;
-            open = recipes()
+            open = Stream.concat(recipes(), draining.stream())
                     .filter(ScheduledJob.class::isInstance)
                     .map(ScheduledJob.class::cast)
                     .toList();

@@ -36,26 +36,26 @@ record JobSpecReader(ClusterScheduled annotation, StringValueResolver resolver) 
      *
      * @throws IllegalArgumentException if the attributes are not valid
      */
-    Optional<JobSpec> spec() {
+    Optional<JobSpec> spec(String name) {
         String cron = resolve(annotation.cron());
         Duration rate = duration("fixedRate", annotation.fixedRate(), annotation.fixedRateString());
         Duration delay = duration("fixedDelay", annotation.fixedDelay(), annotation.fixedDelayString());
-        Duration initial = duration("initialDelay", annotation.initialDelay(), annotation.initialDelayString());
+        Duration initial = initialDelay();
         if (Stream.of(cron.isEmpty() ? null : cron, rate, delay)
                         .filter(Objects::nonNull)
                         .count()
                 != 1) {
             throw new IllegalArgumentException("a job needs exactly one of cron, fixedRate and fixedDelay"
-                    + (initial == null ? "" : "; for a one-time task, " + ALTERNATIVE));
+                    + (initial.isZero() ? "" : "; for a one-time task, " + ALTERNATIVE));
         }
         if (cron.equals(Scheduled.CRON_DISABLED)) {
             return Optional.empty();
         }
         JobSpec spec;
         if (rate != null) {
-            spec = periodic(rate, JobSpec::of);
+            spec = periodic(name, rate, JobSpec::of);
         } else if (delay != null) {
-            spec = periodic(delay, JobSpec::ofFixedDelay);
+            spec = periodic(name, delay, JobSpec::ofFixedDelay);
         } else {
             boolean hasNoSeconds = StringUtils.tokenizeToStringArray(cron, " ").length == 5;
             CronExpression times = CronExpression.parse(hasNoSeconds ? "0 " + cron : cron);
@@ -64,15 +64,19 @@ record JobSpecReader(ClusterScheduled annotation, StringValueResolver resolver) 
                 // because it would replace that of the instances on which the job is enabled.
                 return Optional.empty();
             }
-            spec = JobSpec.of(name(), times::next, cron, zone());
+            spec = JobSpec.of(name, times::next, cron, zone());
         }
-        spec = withAttempts(spec.withMisfire(annotation.misfire()));
-        return Optional.of(initial == null || initial.isNegative() ? spec : spec.withInitialDelay(initial));
+        return Optional.of(withAttempts(spec.withMisfire(annotation.misfire()).withInitialDelay(initial)));
     }
 
-    private JobSpec periodic(Duration interval, BiFunction<String, Duration, JobSpec> factory) {
+    Duration initialDelay() {
+        Duration delay = duration("initialDelay", annotation.initialDelay(), annotation.initialDelayString());
+        return delay == null || delay.isNegative() ? Duration.ZERO : delay;
+    }
+
+    private static JobSpec periodic(String name, Duration interval, BiFunction<String, Duration, JobSpec> factory) {
         try {
-            return factory.apply(name(), interval);
+            return factory.apply(name, interval);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(e.getMessage() + "; alternatively, " + ALTERNATIVE, e);
         }

@@ -7,4 +7,7 @@ import dev.baton.data.InternalApi;
 public interface RecipeListener {
     /** Called when a recipe has started. May be called more than once for the same recipe. */
     void onStarted(Object recipe);
+
+    /** Called when a configuration change has disabled a recipe, while the application keeps running. */
+    default void onDisabled(Object recipe) {}
 }

@@ -53,7 +53,7 @@ class ClusterScheduledTest {
         named.put("name", "job");
         ClusterScheduled annotation =
                 MergedAnnotation.of(ClusterScheduled.class, named).synthesize();
-        return new JobSpecReader(annotation, text -> text).spec().orElseThrow();
+        return new JobSpecReader(annotation, text -> text).spec("job").orElseThrow();
     }
 
     private static Task ofSpring(Map<String, ?> attributes) {
@@ -195,7 +195,7 @@ class ClusterScheduledTest {
         ClusterScheduled annotation = MergedAnnotation.of(ClusterScheduled.class, Map.of("name", "job", "cron", cron))
                 .synthesize();
 
-        assertThat(new JobSpecReader(annotation, text -> text).spec()).isEmpty();
+        assertThat(new JobSpecReader(annotation, text -> text).spec("job")).isEmpty();
     }
 
     @Test
