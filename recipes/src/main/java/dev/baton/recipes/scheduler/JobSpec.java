@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * A job's name, schedule, attempts and timeout. Immutable: each {@code with} method returns a modified copy.
  *
  * <p>If instances have different schedules, as during a rolling deployment, only the schedule of the most recently
- * started or {@linkplain ScheduledJob#reschedule rescheduled} instance is in effect. A changed schedule begins with its first occurrence after the change.
+ * started or {@linkplain ScheduledJob#reschedule rescheduled} instance is in effect. A changed schedule begins with its
+ * first occurrence after the change.
  */
 public final class JobSpec {
 
