@@ -47,6 +47,9 @@ public final class JdbcOutbox {
     /** The {@code retry_at} of a row that has never failed, which sorts before all retries. */
     static final long NEW_ROW = 0;
 
+    /** The {@code retry_at} of a task that has just fallen due, and should wait for no backlog. */
+    static final long AHEAD_OF_NEW_ROWS = -1;
+
     /** The columns that an INSERT sets. */
     static final String COLUMNS = "(chroot, queue_path, payload, trace_context, created_at, retry_at)";
 

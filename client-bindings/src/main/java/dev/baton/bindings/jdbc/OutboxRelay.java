@@ -309,15 +309,16 @@ public final class OutboxRelay implements AutoCloseable {
         long nowMillis = System.currentTimeMillis();
         long nowNanos = System.nanoTime();
         // This ignores due rows that another transaction has locked. If they stay, a later check finds them.
-        long dueInMillis = tasks.nextDue(connection, nowMillis).orElse(Long.MAX_VALUE) - nowMillis;
-        int moved = tasks.moveDue(connection, nowMillis);
+        long dueMillis = tasks.firstDueAfter(connection, nowMillis);
+        // Leave new rows at least half of the next batch. Without the ensemble, rows would pile up ahead of them.
+        int moved = tasks.moveDue(connection, nowMillis, isConnected() ? BATCH_ROWS / 2 : 0);
         passWanted |= moved > 0;
-        if (moved == TaskTable.MOVE_ROWS) {
-            moreRows = true;
+        moreRows |= moved > 0;
+        if (moved >= TaskTable.MOVE_ROWS) {
             earliestCheckNanos = nowNanos;
             nextCheckNanos = nowNanos;
         } else {
-            long waitNanos = Math.min(nextPollNanos - nowNanos, TimeUnit.MILLISECONDS.toNanos(dueInMillis));
+            long waitNanos = Math.min(nextPollNanos - nowNanos, TimeUnit.MILLISECONDS.toNanos(dueMillis - nowMillis));
             earliestCheckNanos = nowNanos + checkGapNanos;
             nextCheckNanos = nowNanos + Math.max(checkGapNanos, waitNanos);
         }
@@ -368,7 +369,7 @@ public final class OutboxRelay implements AutoCloseable {
 
     /** Puts a batch of new rows and a batch of retries, so that neither kind can starve the other. */
     private void relayRows(Connection connection) throws SQLException {
-        List<Row> newRows = lockRows(connection, JdbcOutbox.NEW_ROW, JdbcOutbox.NEW_ROW, Set.of());
+        List<Row> newRows = lockRows(connection, JdbcOutbox.AHEAD_OF_NEW_ROWS, JdbcOutbox.NEW_ROW, Set.of());
         if (pass == null && passWanted && until(nextPassNanos) <= 0) {
             pass = new RetryPass();
             passWanted = false;

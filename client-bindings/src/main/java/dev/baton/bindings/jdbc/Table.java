@@ -97,7 +97,7 @@ record Table(String kind, String name, int timeoutSeconds) {
 
     /** Deletes rows that the connection has locked, at READ COMMITTED. */
     void deleteRows(Connection connection, List<?> ids) throws SQLException {
-        if (Dialect.of(connection) == Dialect.MYSQL) {
+        if (Dialect.of(connection) == Dialect.MYSQL && !ids.isEmpty()) {
             // InnoDB may scan the table for a list of ids. A DELETE would then wait for the rows that others have
             // locked, whereas an UPDATE at READ COMMITTED skips them.
             List<Object[]> keys = ids.stream().map(id -> new Object[] {id}).toList();

@@ -5,9 +5,12 @@ import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -21,8 +24,8 @@ import java.util.stream.Collectors;
  * @param chroot that of the client; the rows of other chroots are left alone
  */
 record TaskTable(Table outbox, String chroot) {
-    /** The most rows in one move, for which a cancellation may have to wait. */
-    static final int MOVE_ROWS = 200;
+    /** The most rows that a move takes from each end of the due ones. A cancellation may have to wait for it. */
+    static final int MOVE_ROWS = 100;
 
     /** The key of a delayed item, which can be neither replaced nor cancelled. */
     static final String NO_KEY = "";
@@ -84,8 +87,8 @@ record TaskTable(Table outbox, String chroot) {
             String ifPresent = dialect == Dialect.POSTGRESQL
                     ? " ON CONFLICT (id) DO UPDATE SET due_at = 0 WHERE FALSE"
                     : " ON DUPLICATE KEY UPDATE id = id";
-            // The placeholder has no chroot, so relays do not come across it.
-            table.execute(connection, "INSERT" + into() + ifPresent, id, "", "", "", new byte[0], "", 0L);
+            // The placeholder has no queue, and is never due.
+            table.execute(connection, "INSERT" + into() + ifPresent, id, "", "", "", new byte[0], "", Long.MAX_VALUE);
         }
         if (table.execute(connection, "DELETE FROM " + table + " WHERE id = ? AND queue_path <> ''", id) > 0) {
             return true;
@@ -95,37 +98,56 @@ record TaskTable(Table outbox, String chroot) {
     }
 
     /**
-     * Moves up to {@link #MOVE_ROWS} due rows to the outbox, and returns their number. They become retries, so that
-     * they do not hold up new rows, and so that the relay skips them while their queue is full. The connection must be
-     * in a transaction at READ COMMITTED.
+     * Moves due rows to the outbox. Most become retries there, so that a burst does not hold up new rows, and so that
+     * the relay skips them while their queue is full. The connection must be in a transaction at READ COMMITTED.
+     *
+     * @param aheadMax how many rows may go ahead of the new ones instead
+     * @return the number of rows. If it is at least {@link #MOVE_ROWS}, more may be due
      */
-    int moveDue(Connection connection, long nowMillis) throws SQLException {
-        Table table = table();
-        List<byte[]> ids = table.query(
-                connection,
-                "SELECT id FROM " + table + " WHERE chroot = ? AND due_at <= ? ORDER BY chroot, due_at LIMIT "
-                        + MOVE_ROWS + " FOR UPDATE SKIP LOCKED",
-                row -> row.getBytes(1),
-                chroot,
-                nowMillis);
-        table.executeOnRows(
-                connection,
-                ids,
-                "INSERT INTO " + outbox + " " + JdbcOutbox.COLUMNS
-                        + " SELECT chroot, queue_path, payload, trace_context, ?, ? FROM " + table,
-                nowMillis,
-                nowMillis);
-        table.deleteRows(connection, ids);
-        return ids.size();
+    int moveDue(Connection connection, long nowMillis, int aheadMax) throws SQLException {
+        // Start with the latest rows, and among them with the queues that have the fewest. A task that falls due while
+        // a burst is being worked off thus overtakes it, both here and in the outbox.
+        List<byte[]> latest = lockDue(connection, nowMillis, "DESC");
+        int ahead = Math.min(aheadMax, latest.size());
+        move(connection, latest.subList(0, ahead), nowMillis, JdbcOutbox.AHEAD_OF_NEW_ROWS);
+        move(connection, latest.subList(ahead, latest.size()), nowMillis, nowMillis);
+        // The earliest rows get a turn too, in case tasks keep falling due faster than they are moved.
+        List<byte[]> earliest = latest.size() < MOVE_ROWS ? List.of() : lockDue(connection, nowMillis, "ASC");
+        move(connection, earliest, nowMillis, nowMillis);
+        return latest.size() + earliest.size();
     }
 
-    /** Returns the first due time after the given one, in milliseconds since the epoch. */
-    OptionalLong nextDue(Connection connection, long nowMillis) throws SQLException {
-        String sql =
-                "SELECT due_at FROM " + table() + " WHERE chroot = ? AND due_at > ? ORDER BY chroot, due_at LIMIT 1";
-        return table().query(connection, sql, row -> row.getLong(1), chroot, nowMillis).stream()
-                .mapToLong(Long::longValue)
-                .findFirst();
+    /** Locks the first due rows in the given order. Returns their ids by queue, the smallest group first. */
+    private List<byte[]> lockDue(Connection connection, long nowMillis, String order) throws SQLException {
+        // Without the lower bound, PostgreSQL would scan the whole table until it has analyzed it.
+        String sql = "SELECT queue_path, id FROM " + table() + " WHERE chroot = ? AND due_at BETWEEN 0 AND ?"
+                + " ORDER BY due_at " + order + " LIMIT " + MOVE_ROWS + " FOR UPDATE SKIP LOCKED";
+        Map<String, List<byte[]>> byQueue = new HashMap<>();
+        table().query(connection, sql, row -> Map.entry(row.getString(1), row.getBytes(2)), chroot, nowMillis)
+                .forEach(row -> byQueue.computeIfAbsent(row.getKey(), queue -> new ArrayList<>())
+                        .add(row.getValue()));
+        return byQueue.values().stream()
+                .sorted(Comparator.comparingInt(List::size))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private void move(Connection connection, List<byte[]> ids, long nowMillis, long retryAt) throws SQLException {
+        String copy = "INSERT INTO " + outbox + " " + JdbcOutbox.COLUMNS
+                + " SELECT chroot, queue_path, payload, trace_context, ?, ? FROM " + table();
+        table().executeOnRows(connection, ids, copy, nowMillis, retryAt);
+        table().deleteRows(connection, ids);
+    }
+
+    /** Returns the first due time after the given one, or {@link Long#MAX_VALUE} if there is none. */
+    long firstDueAfter(Connection connection, long millis) throws SQLException {
+        // The index has no chroot, because MariaDB would then read and sort all rows of a chroot. So do not filter by
+        // it
+        // here, which could take as long; the tasks of another chroot only cause needless checks.
+        String sql = "SELECT due_at FROM " + table() + " WHERE due_at > ? ORDER BY due_at LIMIT 1";
+        return table().query(connection, sql, row -> row.getLong(1), millis).stream()
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
     }
 
     private String into() {

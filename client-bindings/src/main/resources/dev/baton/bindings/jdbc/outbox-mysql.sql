@@ -17,5 +17,5 @@ CREATE TABLE IF NOT EXISTS baton_outbox_tasks (
     payload LONGBLOB NOT NULL,
     trace_context VARCHAR(512) NOT NULL,
     due_at BIGINT NOT NULL,
-    INDEX (chroot, due_at)
+    INDEX (due_at)
 ) ENGINE = InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;

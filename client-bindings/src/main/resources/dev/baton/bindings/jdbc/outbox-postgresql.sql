@@ -20,4 +20,4 @@ CREATE TABLE IF NOT EXISTS baton_outbox_tasks (
     due_at BIGINT NOT NULL
 );
 
-CREATE INDEX IF NOT EXISTS baton_outbox_tasks_due_at ON baton_outbox_tasks (chroot, due_at);
+CREATE INDEX IF NOT EXISTS baton_outbox_tasks_due_at ON baton_outbox_tasks (due_at);

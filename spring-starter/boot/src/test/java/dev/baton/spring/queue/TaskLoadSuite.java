@@ -216,8 +216,9 @@ abstract class TaskLoadSuite extends TaskSuite {
         JdbcOutbox instance = JdbcOutbox.on(client, pool(1));
         closeAfterTest(instance.startRelay());
         Connection connection = closeAfterTest(source.getConnection());
-        JdbcOutbox empty = JdbcOutbox.on(client, source).withTable("empty_outbox");
+        JdbcOutbox empty = JdbcOutbox.on(client, pool(1)).withTable("empty_outbox");
         empty.createTables();
+        closeAfterTest(empty.startRelay()); // with a relay, each call also checks where its connection leads
         fill(queue, 1_000_000, NEXT_MONTH);
 
         assertAsFast("schedule", instance, empty, (target, i) -> {
@@ -263,14 +264,17 @@ abstract class TaskLoadSuite extends TaskSuite {
             relay.wakeUp();
         };
 
+        Producer schedule = (item, now) -> {
+            instance.schedule(connection, queue, item, item.getBytes(UTF_8), now);
+            relay.wakeUp();
+        };
+
         do {
+            assertPunctual("tasks during the move", 10, schedule);
             assertPunctual("items during the move", 50, put);
         } while (count("baton_outbox_tasks") > 0);
         assertPunctual("items after the move", 500, put);
-        assertPunctual("tasks after the move", 10, (item, now) -> {
-            instance.schedule(connection, queue, item, item.getBytes(UTF_8), now);
-            relay.wakeUp();
-        });
+        assertPunctual("tasks after the move", 50, schedule);
         assertThat(rows()).isGreaterThanOrEqualTo(100_000);
     }
 

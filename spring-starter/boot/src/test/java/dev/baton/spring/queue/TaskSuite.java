@@ -28,6 +28,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -290,21 +291,43 @@ abstract class TaskSuite extends OutboxSuite {
     }
 
     @Test
-    void aBacklogOfNewItemsDoesNotHoldUpADueTask() throws Exception {
-        String busy = queue + "-busy";
-        commit(outbox, busy, Collections.nCopies(400, "item"));
-        schedule(closeAfterTest(source.getConnection()), "k", "x", PAST);
+    void aBacklogOfNewItemsDoesNotHoldUpDueTasks() throws Exception {
+        commit(outbox, queue + "-busy", Collections.nCopies(500, "item"));
+        Connection connection = closeAfterTest(source.getConnection());
+        for (int i = 0; i < 40; i++) { // more than can overtake the new rows at once
+            schedule(connection, "key " + i, "x", PAST);
+        }
+        assertThat(busyItemsAheadOf(40)).isLessThan(300);
+    }
 
-        CompletableFuture<Integer> itemsAhead = new CompletableFuture<>();
-        closeAfterTest(outbox.withQueueOptions(path -> {
-                    if (path.equals(queue)) {
-                        itemsAhead.complete(
-                                WorkQueue.on(client, busy, DataCodec.utf8()).size());
-                    }
-                    return WorkQueueOptions.DEFAULT;
-                })
-                .startRelay());
-        assertThat(itemsAhead.get()).isLessThan(200);
+    @Test
+    void aBurstOfTasksDoesNotHoldUpATaskThatFallsDueAfterIt() throws Exception {
+        Connection connection = begin(Connection.TRANSACTION_READ_COMMITTED);
+        for (int i = 0; i < 650; i++) {
+            outbox.schedule(connection, queue + "-busy", "key " + i, new byte[0], PAST);
+        }
+        schedule(connection, "k", "x", PAST);
+        connection.commit();
+        // The burst goes on after the task.
+        database.update("update baton_outbox_tasks set due_at = case when task_key = 'k' then 2"
+                + " when task_key like 'key 1_' or task_key like 'key 2_' or task_key like 'key 3_' then 3 else 1 end");
+
+        assertThat(busyItemsAheadOf(1)).isLessThan(300);
+    }
+
+    /** Starts a relay, and returns how many items have reached the busy queue before some have reached the other. */
+    private long busyItemsAheadOf(int items) {
+        try (OutboxRelay relay = outbox.startRelay()) {
+            awaitItems(queue, items);
+        }
+        long last = creationZxids(queue).max().orElseThrow();
+        return creationZxids(queue + "-busy").filter(zxid -> zxid < last).count();
+    }
+
+    private LongStream creationZxids(String path) {
+        return client.getChildren(path).names().stream()
+                .mapToLong(
+                        item -> client.exists(path + "/" + item).orElseThrow().czxid());
     }
 
     @Test
@@ -313,8 +336,10 @@ abstract class TaskSuite extends OutboxSuite {
         for (int i = 0; i < 450; i++) {
             outbox.schedule(connection, queue + "-full", "key " + i, new byte[0], PAST);
         }
-        schedule(connection, "k", "task", Instant.now().plusMillis(1));
+        schedule(connection, "k", "task", PAST);
         connection.commit();
+        database.update("update baton_outbox_tasks set due_at = case when task_key = 'k' then 2"
+                + " when task_key like 'key 1%' then 3 else 1 end"); // in the middle of them
 
         OutboxRelay relay =
                 closeAfterTest(withLimit(outbox.withPollInterval(NEVER), 2).startRelay());
