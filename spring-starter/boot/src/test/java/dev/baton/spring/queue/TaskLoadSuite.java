@@ -280,7 +280,7 @@ abstract class TaskLoadSuite extends TaskSuite {
 
     @Test
     @EnabledIfSystemProperty(named = "baton.full", matches = "true")
-    void putsThatOutpaceTheRelayDoNotStarveDueTasks() throws Exception {
+    void sustainedPutsDoNotStarveDueTasks() throws Exception {
         consume(queue);
         JdbcOutbox instance = JdbcOutbox.on(client, pool(1));
         OutboxRelay relay = closeAfterTest(instance.startRelay());
