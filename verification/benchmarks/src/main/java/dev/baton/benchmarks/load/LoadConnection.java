@@ -9,7 +9,10 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
-/** One connection with a session and up to {@code depth} requests in flight. Confined to one generator thread. */
+/**
+ * One connection with a session and up to {@code depth} requests in flight. It belongs to one generator thread, but in
+ * an open loop, the pacer thread also calls {@link #pump}.
+ */
 final class LoadConnection {
     private static final int BUFFER_BYTES = 128 * 1024;
 
@@ -30,6 +33,11 @@ final class LoadConnection {
     private long sent;
     private long answered;
     private int nextXid;
+
+    /** The time between two scheduled requests, or 0 in a closed loop. */
+    private long periodNanos;
+
+    private long dueNanos;
     private boolean stopped;
     private boolean closing;
     private boolean closed;
@@ -65,12 +73,18 @@ final class LoadConnection {
         }
     }
 
+    /** Switches to an open loop, in which requests are due at fixed times until the window ends. */
+    synchronized void schedule(long firstNanos, long everyNanos) {
+        dueNanos = firstNanos;
+        periodNanos = everyNanos;
+    }
+
     /** Stops sending new requests. */
     void stopPumping() {
         stopped = true;
     }
 
-    boolean isIdle() {
+    synchronized boolean isIdle() {
         return sent == answered;
     }
 
@@ -78,12 +92,12 @@ final class LoadConnection {
         return closed;
     }
 
-    /** Sends requests until {@code depth} are in flight. */
-    void pump(long nowNanos) throws IOException {
+    /** Sends requests until {@code depth} are in flight or, in an open loop, until no more are due. */
+    synchronized void pump(long nowNanos) throws IOException {
         if (stopped || sent - answered >= depth) {
             return;
         }
-        while (sent - answered < depth) {
+        while (sent - answered < depth && isDue(nowNanos)) {
             int start = out.position();
             int kind = script.next(out);
             if (kind == Script.NOTHING) {
@@ -91,11 +105,17 @@ final class LoadConnection {
             }
             int xid = kind == Script.PING ? ReservedXids.PING : nextXid++;
             out.putInt(start + Frames.XID_AT, xid);
-            push(xid, kind, nowNanos);
+            // Latency counts from the scheduled time, so it includes any wait for the pacer or for a free slot.
+            push(xid, kind, periodNanos == 0 ? nowNanos : dueNanos);
+            dueNanos += periodNanos;
         }
         if (out.position() > 0) {
             flush();
         }
+    }
+
+    private boolean isDue(long nowNanos) {
+        return periodNanos == 0 || (nowNanos - dueNanos >= 0 && !counters.isAfterWindow(dueNanos));
     }
 
     private void push(int xid, int kind, long nowNanos) {
@@ -118,7 +138,7 @@ final class LoadConnection {
     }
 
     /** Writes the pending bytes. After a partial write, the selector reports when the socket is writable again. */
-    void flush() throws IOException {
+    synchronized void flush() throws IOException {
         out.flip();
         channel.write(out);
         boolean more = out.hasRemaining();
@@ -133,7 +153,7 @@ final class LoadConnection {
     }
 
     /** Reads once and handles each complete frame. */
-    void read() throws IOException {
+    synchronized void read() throws IOException {
         int got = channel.read(in);
         if (got < 0) {
             if (closed) {
@@ -187,10 +207,16 @@ final class LoadConnection {
             return;
         }
         script.onReply(in, at + Frames.REPLY_BYTES_MIN, end);
-        if (measured && countsReplies) {
+        if (!countsReplies) {
+            return;
+        }
+        // An open loop times every request that was due in the window, or a stall at its end would go unnoticed.
+        if (periodNanos == 0 ? measured : !counters.isBeforeWindow(sentNanos[slot])) {
             counters.latency(kinds[slot], nowNanos - sentNanos[slot]);
+        }
+        if (measured) {
             counters.operation();
-        } else if (countsReplies) {
+        } else {
             counters.operationOutsideWindow();
         }
     }

@@ -9,6 +9,9 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 
@@ -58,7 +61,7 @@ public final class LoadRun {
                         .add(new LoadConnection(
                                 connections.get(i), laneScripts.get(i), spec.depth(), counterss.get(group)));
             }
-            return run(recorder, groups, counterss, connections);
+            return run(recorder, spec.rate(), groups, counterss, connections);
         } catch (IOException e) {
             throw new LoadFailedException("the server refused or dropped a connection: " + e.getMessage(), e);
         } finally {
@@ -104,6 +107,7 @@ public final class LoadRun {
 
     private static LoadResult run(
             WindowRecorder recorder,
+            int rate,
             List<List<LoadConnection>> groups,
             List<ThreadCounters> counterss,
             List<RawConnection> connections)
@@ -114,7 +118,7 @@ public final class LoadRun {
             for (int i = 0; i < groups.size(); i++) {
                 List<LoadConnection> lanes = groups.get(i);
                 ThreadCounters counters = counterss.get(i);
-                threads.add(executor.submit(() -> drive(lanes, counters)));
+                threads.add(executor.submit(() -> drive(lanes, counters, rate)));
             }
             return recorder.measure(counterss, threads, () -> dropAll(connections));
         } finally {
@@ -135,7 +139,10 @@ public final class LoadRun {
         return null;
     }
 
-    private static Void drive(List<LoadConnection> connections, ThreadCounters counters) throws IOException {
+    private static Void drive(List<LoadConnection> connections, ThreadCounters counters, int rate) throws Exception {
+        if (rate > 0) {
+            return driveAtRate(connections, counters, rate);
+        }
         return connections.size() == 1 ? driveOne(connections.get(0), counters) : driveMany(connections, counters);
     }
 
@@ -169,12 +176,63 @@ public final class LoadRun {
             for (LoadConnection connection : connections) {
                 connection.stopPumping();
             }
-            while (!connections.stream().allMatch(LoadConnection::isIdle)) {
-                selector.select(LoadRun::ready, 100);
-            }
-            finish(connections, selector);
+            drain(connections, selector);
         }
         return null;
+    }
+
+    /**
+     * Drives an open loop. A second thread sends the requests, because a selector's timeout has a granularity of one
+     * millisecond, which would add to every latency.
+     */
+    private static Void driveAtRate(List<LoadConnection> connections, ThreadCounters counters, int rate)
+            throws Exception {
+        long intervalNanos = TimeUnit.SECONDS.toNanos(1) / rate;
+        long startNanos = System.nanoTime();
+        for (int i = 0; i < connections.size(); i++) {
+            connections.get(i).schedule(startNanos + i * intervalNanos, connections.size() * intervalNanos);
+        }
+        var pacer = new FutureTask<>(() -> pace(connections, counters, startNanos, intervalNanos));
+        try (Selector selector = Selector.open()) {
+            register(connections, selector);
+            daemon(pacer).start();
+            while (!pacer.isDone()) {
+                selector.select(LoadRun::ready, 100);
+            }
+            pacer.get();
+            drain(connections, selector);
+        } finally {
+            pacer.cancel(true);
+        }
+        return null;
+    }
+
+    /** Lets the connections send in turn, one in each interval, until the window ends. */
+    private static Void pace(
+            List<LoadConnection> connections, ThreadCounters counters, long startNanos, long intervalNanos)
+            throws IOException, InterruptedException {
+        long dueNanos = startNanos;
+        for (int i = 0; ; i = (i + 1) % connections.size()) {
+            for (long left; (left = dueNanos - System.nanoTime()) > 0; ) {
+                LockSupport.parkNanos(left);
+                if (Thread.interrupted()) {
+                    throw new InterruptedException();
+                }
+            }
+            if (counters.isAfterWindow(dueNanos)) {
+                return null;
+            }
+            connections.get(i).pump(System.nanoTime());
+            dueNanos += intervalNanos;
+        }
+    }
+
+    /** Waits for the outstanding replies, and closes the sessions. */
+    private static void drain(List<LoadConnection> connections, Selector selector) throws IOException {
+        while (!connections.stream().allMatch(LoadConnection::isIdle)) {
+            selector.select(LoadRun::ready, 100);
+        }
+        finish(connections, selector);
     }
 
     private static void register(List<LoadConnection> connections, Selector selector) throws IOException {

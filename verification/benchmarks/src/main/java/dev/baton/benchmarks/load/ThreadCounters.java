@@ -20,7 +20,7 @@ final class ThreadCounters {
     }
 
     boolean inWindow(long nowNanos) {
-        return nowNanos - fromNanos >= 0 && !isOver(nowNanos);
+        return !isBeforeWindow(nowNanos) && !isOver(nowNanos);
     }
 
     /**
@@ -28,7 +28,17 @@ final class ThreadCounters {
      * subject to the recorder's timeout.
      */
     boolean isOver(long nowNanos) {
-        return nowNanos - untilNanos >= 0 && counted;
+        return isAfterWindow(nowNanos) && counted;
+    }
+
+    /** Returns whether a time is past the planned end of the window. Any thread may call this. */
+    boolean isAfterWindow(long nanos) {
+        return nanos - untilNanos >= 0;
+    }
+
+    /** Returns whether a time is before the window. */
+    boolean isBeforeWindow(long nanos) {
+        return nanos - fromNanos < 0;
     }
 
     /** Returns whether anything was counted. Any thread may call this. */

@@ -7,6 +7,10 @@
  * the xid and the error of each reply. A {@link dev.baton.benchmarks.load.LoadRun} loads the server through many
  * connections: first for the settling time, then for the measured window. Then it closes the sessions.
  *
+ * <p>By default, the load is a closed loop: each reply triggers the next request. With a
+ * {@link dev.baton.benchmarks.load.LoadSpec#rate() rate}, it is an open loop: requests are due at fixed times, and
+ * their latency counts from then, so a stalled server delays every request that was due during the stall.
+ *
  * <p>Anything unexpected aborts the run with a {@link dev.baton.benchmarks.load.LoadFailedException}: an error, an xid
  * out of order, a closed connection, or no reply. The results of a failing server would be worthless.
  */

@@ -1,5 +1,6 @@
 package dev.baton.benchmarks.load;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.wire.io.WireWriter;
@@ -12,13 +13,16 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that a failing server never produces a result. */
+/** Tests that a failing server never produces a result, and that an open loop hides no stall. */
 class LoadRunTest {
     private static final ProcessProbe NO_METERS = () -> 0;
 
@@ -84,6 +88,64 @@ class LoadRunTest {
                     .isInstanceOf(LoadFailedException.class)
                     .hasMessageContaining("refused");
         }
+    }
+
+    @Test
+    void anErrorInAReplyFailsAnOpenLoop() {
+        answer = (xid, socket) -> reply(socket, xid, -101);
+
+        assertThatThrownBy(() -> runAtRate(2, NO_METERS))
+                .isInstanceOf(LoadFailedException.class)
+                .hasMessageContaining("(-101)");
+    }
+
+    /** With a depth of 1, the requests wait in the generator; with 64, they wait in the server. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 64})
+    void aStallDelaysEveryRequestThatWasDueDuringIt(int depth) throws Exception {
+        var resumed = new CompletableFuture<Boolean>();
+        answer = (xid, socket) -> {
+            resumed.join();
+            reply(socket, xid, 0);
+        };
+        // The probe is first read when the window begins. The stall lasts from before then until 100 ms after its end.
+        ProcessProbe resumeLater = () -> {
+            resumed.completeOnTimeout(true, 300, TimeUnit.MILLISECONDS);
+            return 0;
+        };
+
+        LoadResult result = runAtRate(depth, resumeLater);
+
+        assertThat(result.writes().getTotalCount()).isEqualTo(100);
+        assertThat(Duration.ofNanos(result.writes().getMinValue())).isGreaterThan(Duration.ofMillis(99));
+        assertThat(Duration.ofNanos(result.writes().getValueAtPercentile(50))).isGreaterThan(Duration.ofMillis(195));
+    }
+
+    @Test
+    void aFastServerGetsNoMoreThanTheRate() throws Exception {
+        var requests = new AtomicInteger();
+        answer = (xid, socket) -> {
+            requests.incrementAndGet();
+            reply(socket, xid, 0);
+        };
+
+        runAtRate(64, NO_METERS);
+
+        // 1.2 s at 500 per second, and one request to close each session.
+        assertThat(requests).hasValueLessThanOrEqualTo(600 + 3);
+    }
+
+    /** Schedules 100 writes in a window of 200 ms. It settles for long enough to start in time on a busy machine. */
+    private LoadResult runAtRate(int depth, ProcessProbe probe) throws Exception {
+        byte[] frame = Frames.setData("/", new byte[1]);
+        return LoadRun.measure(
+                server.getLocalPort(),
+                new LoadSpec(3, depth, 1, Duration.ofSeconds(1), Duration.ofMillis(200), 500),
+                lane -> out -> {
+                    out.put(frame);
+                    return Script.WRITE;
+                },
+                probe);
     }
 
     private void run(int connections) throws Exception {
