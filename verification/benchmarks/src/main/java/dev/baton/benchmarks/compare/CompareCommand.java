@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
             "mix-90-10 sessions watch-fanout ping. Others: empty-start idle million-znodes. Groups: load (all under",
             "load), all, ensemble (setData-1k setData-1k-depth1 mix-90-10 ephemeral, and the outages).",
             "Run only by name or as the group 'lists': list-10k list-100k list-10k-changing list-100k-changing.",
+            "Run only by name, each on its own servers: steady steady-500k (2,000 writes per second).",
             "Outages, with --members 3 or more: leader-kill leader-kill-loaded leader-deaf leader-mute.",
             "Exits with 0 if everything was measured, and with 1 if a server failed."
         })
@@ -114,7 +115,7 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--znodes",
             defaultValue = "1000000",
-            description = "Znodes in million-znodes (default: ${DEFAULT-VALUE}).")
+            description = "Znodes in million-znodes, and at most in steady-500k (default: ${DEFAULT-VALUE}).")
     int znodes;
 
     @Option(
@@ -181,7 +182,7 @@ public final class CompareCommand implements Callable<Integer> {
             boolean inGroup = workload.lists()
                     ? workloads.contains("lists")
                     : wants("load") || ensemble && ENSEMBLE_LOADS.contains(workload);
-            if (inGroup || workloads.contains(workload.label())) {
+            if ((inGroup && !workload.isSteady()) || workloads.contains(workload.label())) {
                 loads.add(workload);
             }
         }

@@ -16,11 +16,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.HdrHistogram.Histogram;
 
 /** Runs workloads on several kinds of server, alternating between them. */
 public final class Comparison {
-    private static final int LANES_MIN = 50;
+    private static final int LANES_MIN = Plan.STEADY_SESSIONS;
 
     private final List<ServerKind> kinds;
     private final ServerOptions options;
@@ -56,13 +57,21 @@ public final class Comparison {
 
     /**
      * Measures all workloads, starting with the load workloads, which share one warmed-up server process of each kind.
+     * Each steady workload gets new servers.
      *
      * @throws LoadFailedException if a server sends a wrong reply or none; the message names the server and ends with
      *     the last lines of its log
      */
     public Results run(List<LoadWorkload> loads, List<LifeWorkload> lives) throws Exception {
-        if (!loads.isEmpty()) {
-            runLoads(loads);
+        List<LoadWorkload> shared =
+                loads.stream().filter(load -> !load.isSteady()).toList();
+        if (!shared.isEmpty()) {
+            runLoads(shared);
+        }
+        for (LoadWorkload load : loads) {
+            if (load.isSteady()) {
+                runLoads(List.of(load));
+            }
         }
         for (LifeWorkload life : lives) {
             for (int round = 1; round <= plan.rounds(); round++) {
@@ -161,7 +170,7 @@ public final class Comparison {
             for (LoadWorkload workload : workloads) {
                 for (int round = 1; round <= plan.rounds(); round++) {
                     for (Deployment server : servers) {
-                        Map<Metric, Double> values = values(runOn(server, workload, plan));
+                        Map<Metric, Double> values = runRound(server, workload);
                         results.add(plan.labelOf(workload.label()), server.kind(), values);
                         tell(workload.label(), server.kind(), round, plan.rounds(), values);
                     }
@@ -178,11 +187,48 @@ public final class Comparison {
         Plan warm = plan.withMeasure(plan.warmUp().dividedBy(workloads.size()));
         for (LoadWorkload workload : workloads) {
             for (Deployment server : servers) {
-                if (!warm.measure().isZero()) {
+                if (workload.isSteady()) {
+                    prepare(server, workload);
+                } else if (!warm.measure().isZero()) {
                     runOn(server, workload, warm);
                 }
             }
         }
+    }
+
+    private void prepare(Deployment server, LoadWorkload workload) throws Exception {
+        try {
+            workload.prepare(server, plan);
+            server.writtenBytesWhenQuiet();
+        } catch (LoadFailedException e) {
+            throw failure(server, workload, e);
+        }
+    }
+
+    private Map<Metric, Double> runRound(Deployment server, LoadWorkload workload) throws Exception {
+        return workload.isSteady() ? runSteady(server, workload) : values(runOn(server, workload, plan));
+    }
+
+    private Map<Metric, Double> runSteady(Deployment server, LoadWorkload workload) throws Exception {
+        // Otherwise, the kernel could write back the other kind's last snapshots in this window, and delay its syncs.
+        new ProcessBuilder("sync").start().waitFor();
+        double snapshotsBefore = mean(server, ServerProcess::snapshots);
+        try {
+            LoadResult result = workload.run(server, plan);
+            Map<Metric, Double> values = values(result);
+            values.put(Metric.P999, result.writes().getValueAtPercentile(99.9) / 1e3);
+            values.put(Metric.RESIDENT, mean(server, ServerProcess::residentBytes) / 1e6);
+            // A snapshot in progress belongs to this window, and must not run into the next one.
+            server.writtenBytesWhenQuiet();
+            values.put(Metric.SNAPSHOTS, mean(server, ServerProcess::snapshots) - snapshotsBefore);
+            return values;
+        } catch (LoadFailedException e) {
+            throw failure(server, workload, e);
+        }
+    }
+
+    private static double mean(Deployment server, ToLongFunction<ServerProcess> value) {
+        return server.processes().stream().mapToLong(value).average().orElseThrow();
     }
 
     private LoadResult runOn(Deployment server, LoadWorkload workload, Plan times) throws Exception {
@@ -195,9 +241,13 @@ public final class Comparison {
             }
             return result;
         } catch (LoadFailedException e) {
-            throw new LoadFailedException(
-                    server.kind().label() + " under " + workload.label() + ": " + e.getMessage() + server.logTail(), e);
+            throw failure(server, workload, e);
         }
+    }
+
+    private static LoadFailedException failure(Deployment server, LoadWorkload workload, LoadFailedException e) {
+        return new LoadFailedException(
+                server.kind().label() + " under " + workload.label() + ": " + e.getMessage() + server.logTail(), e);
     }
 
     private static Map<Metric, Double> values(LoadResult result) {

@@ -3,13 +3,9 @@ package dev.baton.benchmarks.compare;
 import dev.baton.benchmarks.load.BenchNodes;
 import dev.baton.benchmarks.load.Frames;
 import dev.baton.benchmarks.load.LoadResult;
-import dev.baton.benchmarks.load.LoadRun;
-import dev.baton.benchmarks.load.RawConnection;
-import dev.baton.benchmarks.load.Scripts;
 import dev.baton.benchmarks.server.ServerKind;
 import dev.baton.benchmarks.server.ServerOptions;
 import dev.baton.benchmarks.server.ServerProcess;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -46,11 +42,6 @@ public enum LifeWorkload {
         }
     };
 
-    private static final int ZNODE_BYTES = 100;
-    private static final int LANES = 16;
-    private static final int DEPTH = 64;
-    private static final int ANSWER_WITHIN_MILLIS = 60_000;
-
     private final String label;
 
     LifeWorkload(String label) {
@@ -79,15 +70,11 @@ public enum LifeWorkload {
     private static Map<Metric, Double> fillAndRestart(ServerProcess server, Plan plan) throws Exception {
         var values = new EnumMap<Metric, Double>(Metric.class);
         server.awaitServing(Frames.getData("/"));
-        createParents(server.port(), plan.znodes());
+        BenchNodes.create(server.port(), 0);
+        BenchNodes.createGroups(server.port(), plan.znodes());
         long emptyHeap = server.liveHeapBytes();
         long writtenBefore = server.writtenBytes();
-        LoadResult load = LoadRun.fill(
-                server.port(),
-                LANES,
-                DEPTH,
-                lane -> Scripts.creates(lane, LANES, plan.znodes(), ZNODE_BYTES, BenchNodes::member),
-                server);
+        LoadResult load = BenchNodes.fill(server.port(), plan.znodes(), server);
         values.put(Metric.THROUGHPUT, load.operationsPerSecond());
         values.put(Metric.CPU, load.serverCpuMicrosPerOperation());
         values.put(Metric.WRITE_P99, load.writes().getValueAtPercentile(99) / 1e3);
@@ -102,15 +89,6 @@ public enum LifeWorkload {
         server.restart();
         values.put(Metric.RESTART_KILLED, millis(server.awaitServing(lastNode)));
         return values;
-    }
-
-    private static void createParents(int port, int znodes) throws IOException {
-        try (var connection = RawConnection.open(port, ANSWER_WITHIN_MILLIS)) {
-            connection.call(Frames.create(Scripts.ROOT, null, 0));
-            for (int i = 0; i < znodes; i += BenchNodes.GROUP_SIZE) {
-                connection.call(Frames.create(BenchNodes.group(i), null, 0));
-            }
-        }
     }
 
     private static double millis(Duration duration) {

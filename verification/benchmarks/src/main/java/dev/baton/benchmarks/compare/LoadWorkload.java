@@ -1,5 +1,6 @@
 package dev.baton.benchmarks.compare;
 
+import dev.baton.benchmarks.load.BenchNodes;
 import dev.baton.benchmarks.load.FanOut;
 import dev.baton.benchmarks.load.ListScript;
 import dev.baton.benchmarks.load.LoadResult;
@@ -112,6 +113,35 @@ public enum LoadWorkload {
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.single(), lane -> new ListScript(100_000, true), server);
         }
+    },
+    /** 2,000 writes of 1 KiB per second, synced, in an open loop. */
+    STEADY("steady") {
+        @Override
+        void prepare(Deployment server, Plan plan) throws Exception {
+            if (!plan.warmUp().isZero()) {
+                LoadRun.measure(server::port, plan.steadyWarmUp(), lane -> Scripts.writes(lane, 1024), server);
+            }
+        }
+
+        @Override
+        LoadResult run(Deployment server, Plan plan) throws Exception {
+            return LoadRun.measure(server::port, plan.steady(), lane -> Scripts.writes(lane, 1024), server);
+        }
+    },
+    /** The same load on a tree of 500,000 znodes of 100 B, whose snapshots take longer. */
+    STEADY_500K("steady-500k") {
+        @Override
+        void prepare(Deployment server, Plan plan) throws Exception {
+            int znodes = Math.min(500_000, plan.znodes());
+            BenchNodes.createGroups(server.port(0), znodes);
+            BenchNodes.fill(server.port(0), znodes, server);
+            STEADY.prepare(server, plan);
+        }
+
+        @Override
+        LoadResult run(Deployment server, Plan plan) throws Exception {
+            return STEADY.run(server, plan);
+        }
     };
 
     private final String label;
@@ -133,6 +163,14 @@ public enum LoadWorkload {
         return label.startsWith("list-");
     }
 
-    /** Runs the workload once. The server must have the znodes of {@link dev.baton.benchmarks.load.BenchNodes}. */
+    /** Returns whether the workload has a fixed rate. It reports memory, so it needs servers of its own. */
+    boolean isSteady() {
+        return this == STEADY || this == STEADY_500K;
+    }
+
+    /** Fills and warms up the servers of a steady workload, once for all rounds. */
+    void prepare(Deployment server, Plan plan) throws Exception {}
+
+    /** Runs the workload once. The server must have the znodes of {@link BenchNodes}. */
     abstract LoadResult run(Deployment server, Plan plan) throws Exception;
 }

@@ -5,6 +5,7 @@ public enum Metric {
     THROUGHPUT("operations", "1/s"),
     P50("latency p50", "us"),
     P99("latency p99", "us"),
+    P999("latency p99.9", "us"),
     WRITE_P50("write latency p50", "us"),
     WRITE_P99("write latency p99", "us"),
     CPU("server CPU", "us/op"),
@@ -16,6 +17,7 @@ public enum Metric {
     START("start to first answer", "ms"),
     IDLE_CPU("CPU when idle", "% of a core"),
     RESIDENT("resident memory", "MB"),
+    SNAPSHOTS("snapshots", "per window"),
     THREADS("thread count", "threads"),
     WRITE_GAP("time without writes", "ms");
 

@@ -31,6 +31,12 @@ public record Plan(
         int members,
         int outages) {
 
+    static final int STEADY_SESSIONS = 60;
+    private static final int STEADY_RATE = 2_000;
+
+    /** Lasts for a stall of two seconds, and still fits into a connection's send buffer. */
+    private static final int STEADY_DEPTH = 64;
+
     /** Returns a workload's name in tables, which differs between standalone servers and ensembles. */
     String labelOf(String workload) {
         return members == 1 ? workload : workload + " x" + members;
@@ -47,6 +53,16 @@ public record Plan(
 
     LoadSpec single() {
         return new LoadSpec(1, 1, 1, settle, measure);
+    }
+
+    /** Returns an open loop. It settles longer, because the servers have been idle for the other kind's long window. */
+    LoadSpec steady() {
+        return new LoadSpec(STEADY_SESSIONS, STEADY_DEPTH, 1, settle.multipliedBy(4), measure, STEADY_RATE);
+    }
+
+    /** Returns the warm-up for {@link #steady()}: a closed loop, since the JIT compiler needs many requests. */
+    LoadSpec steadyWarmUp() {
+        return new LoadSpec(STEADY_SESSIONS, 4, 1, Duration.ZERO, warmUp);
     }
 
     Plan withMeasure(Duration duration) {

@@ -8,6 +8,9 @@ public final class BenchNodes {
     public static final int GROUP_SIZE = 1000;
 
     private static final int ANSWER_WITHIN_MILLIS = 60_000;
+    private static final int ZNODE_BYTES = 100;
+    private static final int FILL_LANES = 16;
+    private static final int FILL_DEPTH = 64;
 
     private BenchNodes() {}
 
@@ -21,6 +24,25 @@ public final class BenchNodes {
      */
     public static String member(int znode) {
         return group(znode) + "/member-" + (100_000_000_000L + znode);
+    }
+
+    /** Creates the parents of a large data tree. The benchmark's root znode must exist. */
+    public static void createGroups(int port, int znodes) throws IOException {
+        try (var connection = RawConnection.open(port, ANSWER_WITHIN_MILLIS)) {
+            for (int i = 0; i < znodes; i += GROUP_SIZE) {
+                connection.call(Frames.create(group(i), null, 0));
+            }
+        }
+    }
+
+    /** Creates the znodes of a large data tree, with 100 B each. Their parents must exist. */
+    public static LoadResult fill(int port, int znodes, ProcessProbe probe) throws Exception {
+        return LoadRun.fill(
+                port,
+                FILL_LANES,
+                FILL_DEPTH,
+                lane -> Scripts.creates(lane, FILL_LANES, znodes, ZNODE_BYTES, BenchNodes::member),
+                probe);
     }
 
     /** Creates the benchmark's root znode and one child for each connection. None of them may exist yet. */

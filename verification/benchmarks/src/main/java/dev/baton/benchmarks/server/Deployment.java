@@ -1,6 +1,7 @@
 package dev.baton.benchmarks.server;
 
 import dev.baton.benchmarks.load.ProcessProbe;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The servers under load: one server, or an ensemble. */
@@ -12,6 +13,9 @@ public interface Deployment extends ProcessProbe, AutoCloseable {
      * starting with the leader.
      */
     int port(int lane);
+
+    /** Returns the server processes. */
+    List<ServerProcess> processes();
 
     /** Returns the bytes that the processes have written to the disk so far. */
     long writtenBytes();

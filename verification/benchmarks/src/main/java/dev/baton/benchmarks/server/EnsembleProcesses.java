@@ -192,6 +192,11 @@ public final class EnsembleProcesses implements Deployment {
     }
 
     @Override
+    public List<ServerProcess> processes() {
+        return List.copyOf(members);
+    }
+
+    @Override
     public String logTail() {
         var all = new StringBuilder();
         members.forEach(member -> all.append(member.logTail()));

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** One server process. Its data directory survives restarts. Not thread-safe. */
 public final class ServerProcess implements Deployment {
@@ -138,6 +139,11 @@ public final class ServerProcess implements Deployment {
         return port;
     }
 
+    @Override
+    public List<ServerProcess> processes() {
+        return List.of(this);
+    }
+
     public long pid() {
         return process.pid();
     }
@@ -203,6 +209,16 @@ public final class ServerProcess implements Deployment {
     /** Returns the bytes of physical memory that the process uses now. */
     public long residentBytes() {
         return ProcessFiles.status(pid(), "VmRSS") * 1024;
+    }
+
+    /** Returns the number of snapshot files. By default, neither server deletes any. */
+    public long snapshots() {
+        try (Stream<Path> files = Files.list(dataDir().resolve("version-2"))) {
+            return files.filter(file -> file.getFileName().toString().startsWith("snapshot."))
+                    .count();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns the number of threads in the process, including the JVM's own. */

@@ -90,6 +90,20 @@ class ComparisonTest {
     }
 
     @Test
+    void aSteadyLoadReportsItsTailAndTheServersMemory() throws Exception {
+        Results results = new Comparison(KINDS, ServerOptions.under(home), SMALL, line -> {})
+                .run(List.of(LoadWorkload.STEADY_500K), List.of());
+
+        for (Metric metric : List.of(Metric.THROUGHPUT, Metric.P999, Metric.RESIDENT)) {
+            assertThat(row(results, "steady-500k", metric).ratio())
+                    .as("%s", metric)
+                    .isPositive();
+        }
+        assertThat(row(results, "steady-500k", Metric.SNAPSHOTS).baton()).isNotNull();
+        assertThat(home).isEmptyDirectory();
+    }
+
+    @Test
     void aServerThatDoesNotStartIsReportedWithItsLog() {
         var broken = new ServerOptions(home, List.of("-Xmx64m"), "/no/such/classes", "", false, false);
 
