@@ -8,7 +8,7 @@ METRICS = {
     "THROUGHPUT": "operations", "P50": "latency p50", "P99": "latency p99", "CPU": "server CPU", "DISK": "written to disk",
     "HEAP": "live heap", "RESTART_CLEAN": "restart after clean stop", "RESTART_KILLED": "restart after kill",
     "START": "start to first answer", "IDLE_CPU": "CPU when idle", "RESIDENT": "resident memory", "THREADS": "thread count",
-    "WRITE_GAP": "time without writes"}
+    "WRITE_GAP": "time without writes", "P999": "latency p99.9", "SNAPSHOTS": "snapshots"}
 BAR_LEFT, BAR_WIDTH_MAX, ROW_HEIGHT = 330, 300, 54
 
 
@@ -66,7 +66,7 @@ def throughput(results):
 
 def times(results):
     return of_servers(results, "Latencies, outages and startup times. Lower is better.",
-                      "P50", "P99", "WRITE_GAP", "RESTART_CLEAN", "RESTART_KILLED", "START")
+                      "P50", "P99", "P999", "WRITE_GAP", "RESTART_CLEAN", "RESTART_KILLED", "START")
 
 
 def costs(results):
