@@ -76,7 +76,7 @@ public final class FileStorage implements Storage {
         this.dir = new DataDir(options.dataDir(), options.logDir(), files);
         this.ahead = workers.create("baton-log-ahead", listener::failed);
         this.marks = workers.create("baton-marks", listener::failed);
-        this.allocator = new LogFileAllocator(dir, options.preallocBytes(), ahead, clock);
+        this.allocator = new LogFileAllocator(dir, options.preallocBytes(), ahead);
         this.snapshots = new SnapshotThread(dir, options, listener, workers);
         this.epochs = new EpochFiles(dir);
         this.ensemble = new EnsembleFile(dir);

@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * as much as one that grows the file, but the disk writes each block twice. Files are therefore not preallocated under
  * heavy load, when many writes share each sync.
  *
- * <p>A background thread creates the next file while the current one fills, so the log thread only has to rename it.
- * The preallocated size is the number of bytes written under light load so far. If no file is ready, the log thread
- * creates a small one.
+ * <p>A background thread fills the next file while the current one is written, so the log thread only has to rename it.
+ * It adds one slice of zeros for each half as many bytes of records, and syncs each slice. The log's syncs therefore
+ * never wait for more than a slice, and under a steady load each file is twice as large as the one before, up to the
+ * limit. If no file is ready, the log thread creates a small one.
  *
  * <p>All methods except {@link #close} are confined to the log thread.
  */
@@ -25,8 +25,10 @@ final class LogFileAllocator implements AutoCloseable {
     /** The load counts as light if the average sync covers at most this many bytes. */
     private static final int LIGHT_BYTES_PER_SYNC_MAX = 8 << 10;
 
-    /** How many times the write load is sampled in the time that it takes to fill a log file of the minimum size. */
-    private static final int SAMPLES_PER_FILE = 4;
+    private static final int TRIM_BYTES = 2 << 20;
+
+    /** The number of slices in a log file of the minimum size. */
+    private static final int SLICES_PER_FILE = 2;
 
     /**
      * The size of each write that fills a file with zeros. It is kept small because Linux would cache a larger write as
@@ -34,38 +36,28 @@ final class LogFileAllocator implements AutoCloseable {
      */
     private static final int PAGE_BYTES = 4096;
 
-    /** The delay before preallocation is retried after a failure. */
-    static final long RETRY_NANOS = 10_000_000_000L;
-
     private final DataDir dir;
     private final FileOpener opener;
     private final long preallocBytes;
     private final long firstBytes;
+    private final long sliceBytes;
     private final Worker worker;
-    private final LongSupplier clock;
+
+    /** The next file. It belongs to the background thread while {@link #filling} is set. */
     private volatile @Nullable Spare spare;
-    private boolean requested;
 
-    /**
-     * Whether the last attempt to create a file failed. It is retried later, since space may be freed on a full disk.
-     */
-    private volatile boolean failed;
+    private volatile boolean filling;
 
-    private volatile long failedNanos;
-
-    /**
-     * The number of bytes logged under light load. It determines how much to preallocate, is reset to 0 by heavy load,
-     * and is reduced after each snapshot.
-     */
-    private long lightBytes;
+    /** Whether the last sample of the load was light. */
+    private boolean light = true;
 
     /** The bytes and syncs in the current load sample. */
     private long sampleBytes;
 
     private long sampleSyncs;
 
-    /** A preallocated file that has not been given its final name yet. */
-    private record Spare(FileChannel channel, long size) {}
+    /** A file that has not been given its final name yet, with a header and this many zeros. */
+    private record Spare(FileChannel channel, long zeros) {}
 
     /**
      * A log file that is ready for new records. The channel is positioned after the header, and the file is zero-filled
@@ -73,75 +65,66 @@ final class LogFileAllocator implements AutoCloseable {
      */
     record Fresh(Path path, FileChannel channel, long size) {}
 
-    LogFileAllocator(DataDir dir, long preallocBytes, Worker worker, LongSupplier clock) {
-        this.clock = clock;
+    LogFileAllocator(DataDir dir, long preallocBytes, Worker worker) {
         this.dir = dir;
         this.opener = dir.files();
         this.preallocBytes = preallocBytes;
         this.worker = worker;
         this.firstBytes = Math.min(preallocBytes, FIRST_BYTES);
-        this.lightBytes = firstBytes;
+        this.sliceBytes = firstBytes / SLICES_PER_FILE;
     }
 
     /** Returns a new file named after the zxid. Its directory entry is durable. */
     Fresh begin(long zxid) throws IOException {
-        Spare ready = spare;
-        spare = null;
+        Spare ready = hasSpare() ? spare : null;
         Path tmp = ready == null ? dir.tmpLogFile() : dir.spareLogFile();
         if (ready == null) {
-            ready = prepare(tmp, lightBytes == 0 ? 0 : firstBytes);
+            ready = fill(tmp, null, light ? firstBytes : 0);
         } else {
-            requested = false;
+            spare = null;
         }
         opener.rename(tmp, dir.logFile(zxid));
         opener.sync(dir.logs());
         new LogMarker(dir).set(zxid);
         ready.channel.position(LogFormat.HEADER_BYTES);
-        return new Fresh(dir.logFile(zxid), ready.channel, ready.size);
+        return new Fresh(dir.logFile(zxid), ready.channel, LogFormat.HEADER_BYTES + ready.zeros);
     }
 
-    /** Records the number of bytes covered by a sync. */
+    /** Records the number of bytes covered by a sync, and starts the next slice of zeros if it is due. */
     void synced(long bytes) {
         sampleBytes += bytes;
         sampleSyncs++;
-        if (sampleBytes >= firstBytes / SAMPLES_PER_FILE) {
-            lightBytes = sampleBytes <= sampleSyncs * LIGHT_BYTES_PER_SYNC_MAX ? lightBytes + sampleBytes : 0;
+        if (sampleBytes >= sliceBytes / 2) {
+            light = sampleBytes <= sampleSyncs * LIGHT_BYTES_PER_SYNC_MAX;
             sampleBytes = 0;
             sampleSyncs = 0;
+            // Skip the slice if the disk is still busy with the last one.
+            if (light && !filling && spareZeros() < preallocBytes) {
+                filling = true;
+                worker.execute(this::addSlice);
+            }
         }
     }
 
-    /** Starts creating the next file in the background, unless that is already in progress or the load is heavy. */
-    void prepareNext() {
-        boolean again = failed && clock.getAsLong() - failedNanos >= RETRY_NANOS;
-        if (requested && !again || preallocBytes == 0 || lightBytes == 0) {
-            return;
+    private void addSlice() {
+        try {
+            spare = fill(dir.spareLogFile(), spare, Math.min(preallocBytes, spareZeros() + sliceBytes));
+        } catch (IOException e) {
+            // The log thread can do without this file, and the next slice starts a new one. If the disk has failed, the
+            // log's next write will fail too.
+            spare = null;
         }
-        requested = true;
-        failed = false;
-        long bytes = Math.min(preallocBytes, Math.max(firstBytes, lightBytes));
-        worker.execute(() -> {
-            try {
-                spare = prepare(dir.spareLogFile(), bytes);
-            } catch (IOException e) {
-                // The log thread can do without this file. If the disk has failed, its next write will fail too.
-                failedNanos = clock.getAsLong();
-                failed = true;
-            }
-        });
+        filling = false;
+    }
+
+    private long spareZeros() {
+        Spare next = spare;
+        return next == null ? 0 : next.zeros;
     }
 
     /** Returns whether a preallocated file is ready for {@link #begin}. */
     boolean hasSpare() {
-        return spare != null;
-    }
-
-    /**
-     * Resets the preallocation size after a snapshot has rolled the log. Otherwise each snapshot would close a large
-     * file with most of its preallocated space unused.
-     */
-    void rolled() {
-        lightBytes = Math.min(lightBytes, firstBytes);
+        return !filling && spare != null && spareZeros() >= firstBytes;
     }
 
     /**
@@ -151,7 +134,11 @@ final class LogFileAllocator implements AutoCloseable {
     void finish(FileChannel channel, long end) {
         worker.execute(() -> {
             try (channel) {
-                channel.truncate(end + BatchEnd.BYTES);
+                // With the discard mount option, the disk is busy until it has freed the blocks, so free few at a time.
+                long keep = end + BatchEnd.BYTES;
+                for (long size = channel.size(); size > keep; size -= TRIM_BYTES) {
+                    channel.truncate(Math.max(keep, size - TRIM_BYTES));
+                }
             } catch (IOException e) {
                 // Trimming is optional: the records are already durable, and zeros after them do no harm.
                 return;
@@ -159,20 +146,28 @@ final class LogFileAllocator implements AutoCloseable {
         });
     }
 
-    private Spare prepare(Path path, long zeros) throws IOException {
-        FileChannel channel = opener.open(
-                path, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+    /** Extends a file until it has this many zeros, and syncs it. Creates the file if {@code begun} is null. */
+    private Spare fill(Path path, @Nullable Spare begun, long zeros) throws IOException {
+        FileChannel channel = begun != null
+                ? begun.channel
+                : opener.open(
+                        path,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.TRUNCATE_EXISTING,
+                        StandardOpenOption.WRITE);
         try {
-            opener.restrict(path);
-            writeFully(channel, LogFormat.header());
+            if (begun == null) {
+                opener.restrict(path);
+                writeFully(channel, LogFormat.header());
+            }
             long size = LogFormat.HEADER_BYTES + zeros;
-            ByteBuffer page = ByteBuffer.allocateDirect(PAGE_BYTES);
-            for (long at = LogFormat.HEADER_BYTES; at < size; at += page.limit()) {
+            ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
+            for (long at = channel.position(); at < size; at += page.limit()) {
                 page.clear().limit((int) Math.min(PAGE_BYTES - at % PAGE_BYTES, size - at));
                 writeFully(channel, page);
             }
             channel.force(true);
-            return new Spare(channel, size);
+            return new Spare(channel, zeros);
         } catch (IOException | RuntimeException e) {
             // Give up the partly preallocated file. On a full disk, its zeros would take the space that the records
             // need.

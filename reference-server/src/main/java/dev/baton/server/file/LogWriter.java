@@ -58,7 +58,7 @@ final class LogWriter {
     void append(long zxid, byte[] entry) throws IOException {
         int bytes = entry.length + LogFormat.RECORD_OVERHEAD_BYTES;
         if (channel != null && position + bytes + BatchEnd.BYTES > size && allocator.hasSpare()) {
-            finish();
+            roll();
         }
         if (channel == null) {
             LogFileAllocator.Fresh fresh = allocator.begin(zxid);
@@ -151,24 +151,16 @@ final class LogWriter {
         }
         allocator.synced(unsyncedBytes);
         unsyncedBytes = 0;
-        if (position > size / 2) {
-            allocator.prepareNext();
-        }
         return true;
     }
 
     /** Finishes the current file. The next entry starts a new one. */
     void roll() throws IOException {
         if (channel != null) {
-            finish();
-            allocator.rolled();
+            sync();
+            allocator.finish(current(), position);
+            channel = null;
         }
-    }
-
-    private void finish() throws IOException {
-        sync();
-        allocator.finish(current(), position);
-        channel = null;
     }
 
     /** Closes the file without writing the buffer. */

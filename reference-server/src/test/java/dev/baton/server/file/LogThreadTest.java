@@ -44,7 +44,7 @@ class LogThreadTest {
     void start() throws IOException {
         data = new DataDir(dir.resolve("data"), dir.resolve("log"), FileOpener.REAL);
         data.create();
-        allocator = new LogFileAllocator(data, 0, new WorkerThread("test-ahead", error -> {}), clock::get);
+        allocator = new LogFileAllocator(data, 0, new WorkerThread("test-ahead", error -> {}));
         log = new LogThread(
                 new LogWriter(allocator, false), listener, tasks, data, 1_000, (name, onError) -> worker, clock::get);
     }
