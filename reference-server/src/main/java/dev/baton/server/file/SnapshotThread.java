@@ -315,7 +315,7 @@ final class SnapshotThread implements AutoCloseable {
                     ownZxid = ((StorageOp.SnapshotBegin) op).zxid();
                     own = SnapshotWriter.begin(dir, ownZxid, options.compress());
                 }
-                case SNAPSHOT_BYTES -> append(((StorageOp.SnapshotBytes) op).bytes());
+                case SNAPSHOT_BYTES -> append((StorageOp.SnapshotBytes) op);
                 case SNAPSHOT_COMMIT -> published = publish(((StorageOp.SnapshotCommit) op).digest());
                 default -> discardOwn();
             }
@@ -329,10 +329,13 @@ final class SnapshotThread implements AutoCloseable {
         }
     }
 
-    private void append(byte[] bytes) throws IOException {
-        pendingBytes.addAndGet(-bytes.length);
+    private void append(StorageOp.SnapshotBytes slice) throws IOException {
+        pendingBytes.addAndGet(-slice.bytes().length);
         if (own != null && !abandoned) {
-            own.write(bytes);
+            own.write(slice.bytes());
+            if (slice.sync()) {
+                own.sync();
+            }
         }
     }
 

@@ -122,6 +122,11 @@ final class SnapshotWriter {
         out.write(bytes);
     }
 
+    /** Makes the disk store what has left the buffers so far. */
+    void sync() throws IOException {
+        channel.force(false);
+    }
+
     /** Appends the checksum after the snapshot's body, and makes the file durable under its temporary name. */
     void seal() throws IOException {
         try (channel) {

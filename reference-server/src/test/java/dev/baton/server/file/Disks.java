@@ -69,7 +69,7 @@ final class Disks {
         while (more) {
             body.clear();
             more = cursor.emitSlice(2, body);
-            storage.submit(new StorageOp.SnapshotBytes(body.toByteArray()));
+            storage.submit(new StorageOp.SnapshotBytes(body.toByteArray(), /* sync= */ false));
         }
         storage.submit(new StorageOp.SnapshotCommit(cursor.digest()));
     }

@@ -257,8 +257,8 @@ class FileStorageTest {
         Error error = new OutOfMemoryError("made by the test");
         disk.error.set(error);
         storage.submit(new StorageOp.SnapshotBegin(5));
-        storage.submit(new StorageOp.SnapshotBytes(new byte[1 << 20]));
-        storage.submit(new StorageOp.SnapshotBytes(new byte[1 << 20]));
+        storage.submit(new StorageOp.SnapshotBytes(new byte[1 << 20], /* sync= */ false));
+        storage.submit(new StorageOp.SnapshotBytes(new byte[1 << 20], /* sync= */ false));
         storage.submit(new StorageOp.SnapshotCommit(tree.digest()));
         recorder.awaitFailure();
         storage.close();
@@ -266,6 +266,31 @@ class FileStorageTest {
         assertThat(recorder.failures).containsExactly(error);
         assertThat(files("snapshot.")).hasSize(1);
         assertThat(Disks.recover(dir).lastZxid()).isEqualTo(5);
+    }
+
+    /** Linux reports a write error to one sync only, so the final sync of this snapshot would succeed. */
+    @Test
+    void aSnapshotIsNotPublishedIfTheSyncOfAPartHasFailed() throws IOException {
+        FaultyDisk disk = new FaultyDisk() {
+            @Override
+            public void beforeSync() throws IOException {
+                if (syncsUntilFailure.getAndSet(1) == 0) {
+                    throw new IOException("Input/output error");
+                }
+            }
+        };
+        FileStorage storage = new FileStorage(Disks.options(dir), recorder, disk.opener());
+        DataTree tree = storage.recover().tree();
+        appendAndApply(storage, tree, 1, 5);
+        disk.syncsUntilFailure.set(0);
+        storage.submit(new StorageOp.SnapshotBegin(5));
+        storage.submit(new StorageOp.SnapshotBytes(new byte[1 << 20], /* sync= */ true));
+        storage.submit(new StorageOp.SnapshotCommit(tree.digest()));
+        storage.close();
+
+        assertThat(files("snapshot.")).hasSize(1);
+        assertThat(disk.syncsUntilFailure).as("the part was synced").hasValue(1);
+        assertThat(recorder.failures).isEmpty();
     }
 
     /** If a snapshot that is ahead of the log were published, the log would have a gap after the next restart. */
@@ -284,7 +309,7 @@ class FileStorageTest {
         storage.submitAll(List.of(
                 new StorageOp.Append(6, 6, Entries.create(6)),
                 new StorageOp.SnapshotBegin(6),
-                new StorageOp.SnapshotBytes(body.toByteArray()),
+                new StorageOp.SnapshotBytes(body.toByteArray(), /* sync= */ false),
                 new StorageOp.SnapshotCommit(tree.digest())));
         recorder.awaitFailure();
         disk.syncsUntilFailure.set(Integer.MAX_VALUE);
@@ -309,7 +334,7 @@ class FileStorageTest {
         WireWriter body = new WireWriter();
         assertThat(cursor.emitSlice(100, body)).isFalse();
         storage.submit(new StorageOp.SnapshotBegin(5));
-        storage.submit(new StorageOp.SnapshotBytes(body.toByteArray()));
+        storage.submit(new StorageOp.SnapshotBytes(body.toByteArray(), /* sync= */ false));
         storage.submit(new StorageOp.SnapshotCommit(tree.digest()));
         recorder.awaitSnapshot("5 ok");
         storage.close();
@@ -392,7 +417,7 @@ class FileStorageTest {
         DataTree tree = storage.recover().tree();
         appendAndApply(storage, tree, 1, 5);
         storage.submit(new StorageOp.SnapshotBegin(5));
-        storage.submit(new StorageOp.SnapshotBytes(new byte[100]));
+        storage.submit(new StorageOp.SnapshotBytes(new byte[100], /* sync= */ false));
         storage.submit(new StorageOp.SnapshotAbort());
         recorder.awaitSnapshot("5 failed");
         recorder.snapshots.clear();
@@ -474,7 +499,7 @@ class FileStorageTest {
         WireWriter body = new WireWriter();
         assertThat(new DataTree().beginSnapshot().emitSlice(100, body)).isFalse();
         storage.submit(new StorageOp.SnapshotBegin(last - 1));
-        storage.submit(new StorageOp.SnapshotBytes(body.toByteArray()));
+        storage.submit(new StorageOp.SnapshotBytes(body.toByteArray(), /* sync= */ false));
         storage.submit(new StorageOp.SnapshotCommit(new DataTree().digest()));
         for (long zxid : new long[] {last, next}) {
             storage.submit(new StorageOp.Append(zxid, zxid, Entries.create(zxid)));

@@ -22,6 +22,12 @@ final class SnapshotScheduler {
     /** The delay before retrying a failed snapshot. */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /**
+     * How many bytes of a snapshot go to the disk at a time. If the log is on the same disk, its syncs wait for them, so
+     * one sync of a whole snapshot would stall all writes.
+     */
+    private static final int SYNC_BYTES = 2 << 20;
+
     private final SnapshotPolicy policy;
     private final LongSupplier oldStateBytesMax;
     private final ServerContext context;
@@ -44,6 +50,7 @@ final class SnapshotScheduler {
     /** The snapshot in progress, if it still has slices to write. */
     private @Nullable TreeSnapshotter running;
 
+    private long unsyncedBytes;
     private long begunNanos;
     private long retryNanos = NEVER;
     private long nextPurgeNanos = NEVER;
@@ -107,6 +114,7 @@ final class SnapshotScheduler {
         }
         TreeSnapshotter snapshotter = context.tree.beginSnapshot(oldStateBytesMax);
         running = snapshotter;
+        unsyncedBytes = 0;
         begunNanos = context.nowNanos;
         open = true;
         missing = false;
@@ -139,12 +147,23 @@ final class SnapshotScheduler {
         if (!diskAccepts) {
             return true;
         }
-        boolean more = snapshotter.emitTurn(bytes -> context.out.add(new StorageOp.SnapshotBytes(bytes)));
+        boolean more = snapshotter.emitTurn(this::write);
         if (!more) {
             running = null;
             context.out.add(new StorageOp.SnapshotCommit(snapshotter.digest()));
         }
         return more;
+    }
+
+    private void write(byte[] bytes) {
+        unsyncedBytes += bytes.length;
+        // Syncing slows the snapshot down to the speed of the disk. If clients change the tree faster than that, the
+        // copies of old znodes would reach their limit and cancel the snapshot, so let the page cache take the rest.
+        boolean sync = unsyncedBytes >= SYNC_BYTES && context.tree.oldStateBytes() <= oldStateBytesMax.getAsLong() / 8;
+        if (sync) {
+            unsyncedBytes = 0;
+        }
+        context.out.add(new StorageOp.SnapshotBytes(bytes, sync));
     }
 
     private void abort() {

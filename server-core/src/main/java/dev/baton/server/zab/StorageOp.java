@@ -167,8 +167,12 @@ public sealed interface StorageOp {
         }
     }
 
-    /** Appends bytes to the snapshot body. The array must not be modified afterwards. */
-    record SnapshotBytes(byte[] bytes) implements StorageOp {
+    /**
+     * Appends bytes to the snapshot body. The array must not be modified afterwards.
+     *
+     * @param sync whether to write the body so far to the disk, which leaves less for the commit to write at once
+     */
+    record SnapshotBytes(byte[] bytes, boolean sync) implements StorageOp {
         @Override
         public Kind kind() {
             return Kind.SNAPSHOT_BYTES;

@@ -150,6 +150,41 @@ class SnapshotTest {
         assertThat(server.snapshotOps).hasSize(4).last().isInstanceOf(StorageOp.SnapshotCommit.class);
     }
 
+    /** The syncs of the log wait for whatever the disk is writing. */
+    @Test
+    void aLargeSnapshotReachesTheDiskInSmallParts() {
+        TestServer server = withRunningSnapshotOf20Megabytes();
+        while (server.slice()) {
+            assertThat(server.unsyncedSnapshotBytes).isLessThan(3 << 20);
+        }
+        assertThat(server.snapshotOps).last().isInstanceOf(StorageOp.SnapshotCommit.class);
+    }
+
+    /** At the speed of a slow disk, the snapshot would be canceled again and again. */
+    @Test
+    void aSnapshotDoesNotWaitForTheDiskWhileClientsChangeMuchOfTheTree() {
+        TestServer server = withRunningSnapshotOf20Megabytes();
+        server.connect().ok(multi(150, i -> new SetData.Request("/n" + i, new byte[1], -1)));
+        for (int i = 0; i < 5; i++) {
+            server.slice();
+        }
+        assertThat(server.unsyncedSnapshotBytes).isGreaterThan(8 << 20);
+    }
+
+    private static TestServer withRunningSnapshotOf20Megabytes() {
+        TestServer server = new TestServer(
+                TestServer.config()
+                        .withLimits(ServerLimits.of(
+                                MemoryBudget.of(1L << 30).with(Share.SNAPSHOTS, 16_000_000), 1 << 20, 1_000)),
+                new RecoveredState(new DataTree(), 0, 0, 0, 0, 0, 0, 0, ZxidRanges.startingAt(0), EnsembleRecord.NONE));
+        TestClient client = server.connect();
+        for (int i = 0; i < 200; i++) {
+            client.ok(new Create.Request("/n" + i, new byte[100_000], Acl.OPEN, 0));
+        }
+        server.step(Server::takeSnapshot);
+        return server;
+    }
+
     private static Multi.Request multi(int count, IntFunction<OpRequest> operation) {
         return new Multi.Request(IntStream.range(0, count).mapToObj(operation).toList());
     }

@@ -40,6 +40,7 @@ final class TestServer {
     /** The snapshot operations, without their body bytes. */
     final List<StorageOp> snapshotOps = new ArrayList<>();
 
+    long unsyncedSnapshotBytes;
     String halt;
     boolean autoPersist = true;
     long nowNanos = 5_000 * MILLI;
@@ -185,7 +186,9 @@ final class TestServer {
                 tokens.put(install.zxid(), op.token());
             } else if (!op.kind().name().startsWith("SNAPSHOT")) {
                 otherOps.add(op);
-            } else if (op.kind() != StorageOp.Kind.SNAPSHOT_BYTES) {
+            } else if (op instanceof StorageOp.SnapshotBytes slice) {
+                unsyncedSnapshotBytes = slice.sync() ? 0 : unsyncedSnapshotBytes + slice.bytes().length;
+            } else {
                 snapshotOps.add(op);
             }
         }
