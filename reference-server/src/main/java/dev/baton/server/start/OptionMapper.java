@@ -195,10 +195,7 @@ public final class OptionMapper {
                         options.get(OptionTable.SYNC_LIMIT))
                 .withLeaderTimeoutNanos(TimeUnit.MILLISECONDS.toNanos(options.get(OptionTable.LEADER_TIMEOUT)))
                 .withObserverMasterPort(options.get(OptionTable.OBSERVER_MASTER_PORT));
-        ZabConfig.WindowLimits window = config.window();
-        long windowBytes = memory(options).max(Share.RECENT_ENTRIES);
-        config =
-                config.withWindow(new ZabConfig.WindowLimits(window.entriesMax(), windowBytes, window.logEntriesMax()));
+        config = config.withWindow(config.window().withBytesMax(memory(options).max(Share.RECENT_ENTRIES)));
         if (ChartMembership.applies(options)) {
             config = config.withElection(config.election().withEmptyStart(ElectionSettings.EmptyStart.ALL_VOTERS));
         }

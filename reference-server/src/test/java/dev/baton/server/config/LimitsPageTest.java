@@ -49,7 +49,7 @@ class LimitsPageTest {
                                 .formatted(budget.transactionBytesMax() >> 20));
             case RECENT_ENTRIES ->
                 List.of(
-                        "recent log entries, including those that wait for a slow disk, at most 64 MiB",
+                        "log entries that a slow learner or a slow disk needs, at most 64 MiB",
                         "The leader drops the oldest. A learner that needs them reconnects and is synchronized. A member whose disk is this far behind leaves until it has caught up.");
             case PROPOSALS ->
                 List.of(

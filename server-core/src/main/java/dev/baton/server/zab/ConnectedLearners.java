@@ -77,6 +77,15 @@ final class ConnectedLearners {
         return byId.values().stream().filter(LearnerProgress::isSynced).toList();
     }
 
+    /** Returns the zxid after which some learner needs the log entries in memory, or {@link Long#MAX_VALUE}. */
+    long neededAfter() {
+        long zxid = Long.MAX_VALUE;
+        for (LearnerProgress learner : byId.values()) {
+            zxid = Math.min(zxid, learner.neededAfter());
+        }
+        return zxid;
+    }
+
     /** Returns whether member {@code id} is connected as a follower rather than an observer. */
     boolean isVoting(long id) {
         LearnerProgress learner = byId.get(id);

@@ -913,6 +913,17 @@ final class FollowingState implements RoleState {
         return Math.min(next, observerMaster == null ? retryAt : observerMaster.deadlineNanos());
     }
 
+    @Override
+    public long neededAfter() {
+        // An Apache ZooKeeper leader expects an ACK of each proposal, including those applied before UPTODATE.
+        boolean acksEach = stage.compareTo(Stage.SYNCED) >= 0 && !followsBaton() && !observer && !nonVoting;
+        return Math.min(
+                acksEach ? acknowledged : Long.MAX_VALUE,
+                observerMaster == null
+                        ? Long.MAX_VALUE
+                        : observerMaster.observers().neededAfter());
+    }
+
     private PeerState role() {
         return observer ? PeerState.OBSERVING : PeerState.FOLLOWING;
     }

@@ -679,6 +679,11 @@ final class LeadingState implements RoleState {
     }
 
     @Override
+    public long neededAfter() {
+        return learners.neededAfter();
+    }
+
+    @Override
     public void verify() {
         boolean serving = phase == ZabPhase.BROADCAST;
         InvariantViolationException.unless(

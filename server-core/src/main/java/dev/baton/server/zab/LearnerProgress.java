@@ -76,6 +76,9 @@ final class LearnerProgress {
     /** The last zxid of the log segment that was most recently requested from disk for this learner. */
     long streamedUpTo = Zxid.NONE;
 
+    /** The earliest zxid at which the running transfer of a snapshot or a log segment can end. */
+    long transferEnd;
+
     /** The duration of the transfer. A learner that reports no progress gets the same time again to load the data. */
     long transferNanos;
 
@@ -230,6 +233,24 @@ final class LearnerProgress {
 
     boolean streams() {
         return stage.compareTo(Stage.CATCHING_UP) >= 0;
+    }
+
+    /**
+     * Returns the zxid after which the leader reads its log to continue streaming. A learner that needs a separate
+     * COMMIT for each transaction also needs the entries whose COMMIT it has not received.
+     */
+    long cursor() {
+        return isBaton() ? sent : committedSent;
+    }
+
+    /** Returns the zxid after which the entries should stay in memory for this learner, or {@link Long#MAX_VALUE}. */
+    long neededAfter() {
+        if (!streams()) {
+            return stage == Stage.TRANSFERRING ? transferEnd : Long.MAX_VALUE;
+        }
+        // The leader measures a voter's lag by the unacknowledged entries in memory. Without them, it would never
+        // throttle writes for a slow voter.
+        return observer ? cursor() : Math.min(cursor(), acked);
     }
 
     /** Returns when the learner will be disconnected unless it shows progress. */

@@ -120,8 +120,10 @@ final class LearnerStream {
             if (!established) {
                 context.log.releaseUncommitted();
             }
+            learner.transferEnd = context.log.applied();
             context.ready.requestSnapshot(learner.id);
         } else {
+            learner.transferEnd = context.log.windowFloor();
             learner.streamedUpTo = context.log.windowFloor();
             context.ready.add(new PeerCommand.StreamLog(learner.id, plan.from(), context.log.windowFloor()));
         }
@@ -209,15 +211,7 @@ final class LearnerStream {
 
     /** Returns whether the entries that the learner needs next are still in memory, or it needs none at the moment. */
     private boolean isWithinWindow(LearnerProgress learner) {
-        return !learner.streams() || learner.congested || firstNeeded(learner) >= context.log.windowFloor();
-    }
-
-    /**
-     * Returns the zxid after which all entries must still be in memory to serve this learner. A learner that needs a
-     * separate COMMIT for each transaction also needs the entries whose COMMIT it has not received.
-     */
-    private static long firstNeeded(LearnerProgress learner) {
-        return learner.isBaton() ? learner.sent : learner.committedSent;
+        return !learner.streams() || learner.congested || learner.cursor() >= context.log.windowFloor();
     }
 
     private void sendEntries(LearnerProgress learner, long nowNanos) {

@@ -35,6 +35,11 @@ sealed interface RoleState permits LookingState, FollowingState, LeadingState {
 
     long deadlineNanos();
 
+    /** Returns the zxid after which this role needs the log entries in memory, or {@link Long#MAX_VALUE} for none. */
+    default long neededAfter() {
+        return Long.MAX_VALUE;
+    }
+
     /** Throws an exception if an invariant does not hold. */
     void verify();
 }

@@ -67,12 +67,19 @@ public record ZabConfig(
      *
      * @param entriesMax the maximum number of applied entries in memory
      * @param bytesMax the maximum total size of these entries
+     * @param tailBytes the memory for the latest entries, which stay even if no connected learner needs them. A learner
+     *     that has missed only these is synchronized without reading the disk, which keeps a failover short
      * @param logEntriesMax the maximum number of entries that a leader reads from disk for one learner. A learner that
      *     needs more gets a snapshot
      */
-    public record WindowLimits(int entriesMax, long bytesMax, long logEntriesMax) {
+    public record WindowLimits(int entriesMax, long bytesMax, long tailBytes, long logEntriesMax) {
         /** The default limits. */
-        public static final WindowLimits DEFAULTS = new WindowLimits(100_000, 64L << 20, 200_000);
+        public static final WindowLimits DEFAULTS = new WindowLimits(100_000, 64L << 20, 4L << 20, 300_000);
+
+        /** Returns these limits with another maximum size. */
+        public WindowLimits withBytesMax(long bytes) {
+            return new WindowLimits(entriesMax, bytes, tailBytes, logEntriesMax);
+        }
 
         /**
          * Returns how many bytes of committed entries a learner buffers during synchronization before it writes them to
@@ -143,7 +150,7 @@ public record ZabConfig(
     public static ZabConfig standalone(long self) {
         EnsembleConfig alone = EnsembleConfig.of(List.of(EnsembleMember.of(self, "", 0, 0)));
         return of(self, alone, 1_000_000_000, 1, 1).with(copy -> {
-            copy.window = new WindowLimits(0, 0, 0);
+            copy.window = new WindowLimits(0, 0, 0, 0);
             copy.counterMax = Long.MAX_VALUE;
             copy.isStandalone = true;
         });

@@ -622,6 +622,7 @@ public final class ZabMachine {
                 }
             }
         }
+        context.log.shrinkWindow(role.neededAfter(), context.config.window().tailBytes());
         context.guard.storeMarks();
         context.waits.onWait(
                 role instanceof LeadingState leading ? leading.waitReason() : context.election.waitReason());

@@ -485,7 +485,7 @@ class LeaderTest {
      */
     @Test
     void aCongestedLearnerThatMissesCommitsComesAnew() {
-        ZabConfig.WindowLimits tiny = new ZabConfig.WindowLimits(1, 1 << 20, 100);
+        ZabConfig.WindowLimits tiny = new ZabConfig.WindowLimits(1, 1 << 20, 1 << 20, 100);
         ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart(), tiny).serving(1, 2);
         probe.propose(4).persistAll().step(zab -> zab.congested(2, true)).from(1, new PeerMessage.Ack(E1 + 4));
         probe.forget().step(zab -> zab.congested(2, false));
@@ -494,7 +494,7 @@ class LeaderTest {
 
     @Test
     void aLearnerFarBehindIsBroughtUpFromTheLog() {
-        ZabConfig.WindowLimits tiny = new ZabConfig.WindowLimits(1, 1 << 20, 100);
+        ZabConfig.WindowLimits tiny = new ZabConfig.WindowLimits(1, 1 << 20, 1 << 20, 100);
         ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart(), tiny).serving(1);
         probe.propose(4).persistAll().from(1, new PeerMessage.Ack(E1 + 4)).forget();
         probe.linkUp(2).from(2, probe.info(2, 0)).forget();
@@ -512,7 +512,7 @@ class LeaderTest {
      */
     @Test
     void aLearnerMayBeSilentWhileItsConnectionTakesASnapshot() {
-        ZabConfig.WindowLimits tiny = new ZabConfig.WindowLimits(1, 1 << 20, 0);
+        ZabConfig.WindowLimits tiny = new ZabConfig.WindowLimits(1, 1 << 20, 1 << 20, 0);
         ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart(), tiny).serving(1);
         probe.propose(4).persistAll().from(1, new PeerMessage.Ack(E1 + 4));
         probe.linkUp(2)
@@ -546,7 +546,8 @@ class LeaderTest {
      */
     @Test
     void aLearnerGetsEntriesInPortions() {
-        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1);
+        ZabConfig.WindowLimits window = new ZabConfig.WindowLimits(100, 64 << 20, 64 << 20, 0);
+        ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart(), window).serving(1);
         byte[] large = new byte[1 << 19];
         for (int i = 1; i <= 10; i++) {
             probe.propose(new LogEntry(E1 + i, large));
@@ -565,7 +566,7 @@ class LeaderTest {
 
     @Test
     void aLearnerThatLacksManyBytesGetsASnapshotAlsoIfTheEntriesAreFew() {
-        ZabConfig.WindowLimits window = new ZabConfig.WindowLimits(10, 64 << 20, 1_000);
+        ZabConfig.WindowLimits window = new ZabConfig.WindowLimits(10, 64 << 20, 64 << 20, 1_000);
         ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart(), window).serving(1);
         byte[] large = new byte[1 << 20];
         for (int i = 1; i <= 150; i++) {
@@ -578,7 +579,7 @@ class LeaderTest {
 
     @Test
     void aSyncThatCannotBeReadEndsTheConnection() {
-        ZabConfig.WindowLimits tiny = new ZabConfig.WindowLimits(1, 1 << 20, 0);
+        ZabConfig.WindowLimits tiny = new ZabConfig.WindowLimits(1, 1 << 20, 1 << 20, 0);
         ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart(), tiny).serving(1);
         probe.propose(4).persistAll().from(1, new PeerMessage.Ack(E1 + 4));
         probe.linkUp(2).from(2, probe.info(2, 0)).forget().from(2, new PeerMessage.AckEpoch(0, 0));

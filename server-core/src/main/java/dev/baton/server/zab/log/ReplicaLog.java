@@ -26,13 +26,14 @@ import org.jspecify.annotations.Nullable;
  * Then {@code applied} is ahead of {@code committed} until the next
  * leader is established. Until then, the member serves no client.
  *
- * <p>The window keeps every entry that is not applied or not persisted.
+ * <p>The window keeps every entry that is not applied or not persisted. It keeps older entries up to its limits, but
+ * only while they are {@linkplain #shrinkWindow recent or needed}.
  */
 public final class ReplicaLog {
     /** The maximum number of bytes waiting for the disk. A healthy disk writes this much in about a second. */
     public static final long BACKLOG_BYTES_MAX = 64L << 20;
 
-    /** The memory overhead of an entry that is waiting for the disk. */
+    /** The memory that an entry takes besides its bytes. */
     private static final int ENTRY_OVERHEAD_BYTES = 128;
 
     /**
@@ -249,6 +250,20 @@ public final class ReplicaLog {
         trim();
     }
 
+    /**
+     * Drops old entries that nobody needs. Young garbage collections copy the window again and again, so a full one
+     * causes long pauses.
+     *
+     * @param neededAfter the zxid after which entries must stay, as far as the window's limits allow
+     * @param tailBytes how much memory the latest entries may take even if nobody needs them
+     */
+    public void shrinkWindow(long neededAfter, long tailBytes) {
+        while (window.sizeBytes() + (long) ENTRY_OVERHEAD_BYTES * window.size() > tailBytes
+                && window.oldest().zxid() <= Math.min(neededAfter, droppableUpTo())) {
+            dropOldest();
+        }
+    }
+
     /** Returns the memory used by entries that are waiting to be written to disk. */
     public long backlogBytes() {
         return backlogBytes;
@@ -292,13 +307,20 @@ public final class ReplicaLog {
     }
 
     private void trim() {
-        long droppable = Math.min(applied, persisted);
         while (window.size() > 0
                 && (window.size() > windowEntriesMax || window.sizeBytes() > windowBytesMax)
-                && window.oldest().zxid() <= droppable) {
-            windowFloor = window.oldest().zxid();
-            window.removeOldest();
+                && window.oldest().zxid() <= droppableUpTo()) {
+            dropOldest();
         }
+    }
+
+    private long droppableUpTo() {
+        return Math.min(applied, persisted);
+    }
+
+    private void dropOldest() {
+        windowFloor = window.oldest().zxid();
+        window.removeOldest();
     }
 
     @Override

@@ -67,7 +67,7 @@ final class Cluster {
         // With a small window, learners are also synchronized from the log on disk and by snapshots.
         window = random.oneIn(2)
                 ? ZabConfig.WindowLimits.DEFAULTS
-                : new ZabConfig.WindowLimits(random.between(2, 10), 1 << 20, random.between(0, 4));
+                : new ZabConfig.WindowLimits(random.between(2, 10), 1 << 20, 500, random.between(0, 4));
     }
 
     Member member(long id) {

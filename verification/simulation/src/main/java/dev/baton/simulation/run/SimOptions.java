@@ -359,11 +359,13 @@ public record SimOptions(
 
     /**
      * Returns the limits for entries kept in memory. In half of the runs they are so small that ordinary entries reach
-     * the byte limits of the in-memory log, of a DIFF and of a learner's buffer.
+     * the byte limits of the in-memory log, of a DIFF and of a learner's buffer. In four of five runs, a member keeps
+     * fewer entries than the limits allow unless a learner needs them: none, or about 20%, 40% or 60%.
      */
     private static ZabConfig.WindowLimits windowOf(int entriesMax, int logEntriesMax) {
         long bytesMax = entriesMax % 2 == 0 ? 1 << 20 : 200L * entriesMax;
-        return new ZabConfig.WindowLimits(entriesMax, bytesMax, logEntriesMax);
+        long tailBytes = logEntriesMax % 5 == 4 ? Long.MAX_VALUE : 40L * entriesMax * (logEntriesMax % 5);
+        return new ZabConfig.WindowLimits(entriesMax, bytesMax, tailBytes, logEntriesMax);
     }
 
     /** Returns small limits in half of the runs, so that writes often wait. */

@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Checks that a member catches up, however much it has missed and however slow its link is. */
 class CatchUpTest {
     /** Treats a DIFF of up to 1 KB as small, and lets a learner buffer 8 KB. */
-    private static final ZabConfig.WindowLimits SMALL_WINDOW = new ZabConfig.WindowLimits(1_000, 64_000, 10_000);
+    private static final ZabConfig.WindowLimits SMALL_WINDOW =
+            new ZabConfig.WindowLimits(1_000, 64_000, 64_000, 10_000);
 
     private static final long INIT_LIMIT = 10 * Ensemble.TICK;
     private static final long SYNC_LIMIT = 5 * Ensemble.TICK;

@@ -38,7 +38,7 @@ class EnsembleTest {
     /** Keeps 10 entries in memory, and the given number of entries on disk, for synchronizing learners. */
     private static ServerConfig withWindow(ServerConfig config, int logCount) {
         ZabConfig zab = Objects.requireNonNull(config.ensemble());
-        return config.withEnsemble(zab.withWindow(new ZabConfig.WindowLimits(10, 1 << 20, logCount)));
+        return config.withEnsemble(zab.withWindow(new ZabConfig.WindowLimits(10, 1 << 20, 1 << 20, logCount)));
     }
 
     @Test

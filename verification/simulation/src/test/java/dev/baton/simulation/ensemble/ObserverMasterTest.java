@@ -296,7 +296,7 @@ class ObserverMasterTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1_000})
     void aFollowerSendsItsTreeOrItsLog(int logEntriesMax) {
-        ZabConfig.WindowLimits window = new ZabConfig.WindowLimits(5, 1 << 20, logEntriesMax);
+        ZabConfig.WindowLimits window = new ZabConfig.WindowLimits(5, 1 << 20, 1 << 20, logEntriesMax);
         SimServer observer = start(3, 1, config -> with(config, zab -> zab.withWindow(window)));
         observer.crash();
         ScriptedClient client = ensemble.open(ensemble.leader());
