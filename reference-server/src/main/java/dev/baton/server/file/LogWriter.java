@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * durable before {@link #sync()}. Confined to the log thread.
  *
  * <p>When a file's preallocated space is used up, the writer rolls to the next one. If the allocator has none ready,
- * the file grows instead.
+ * the file grows instead, up to {@link #GROWN_BYTES_MAX}.
  *
  * <p>A {@link BatchEnd} follows the last record.
  */
@@ -22,6 +22,12 @@ final class LogWriter {
     private static final int BUFFER_BYTES_MIN = 1 << 14;
 
     private static final int BUFFER_BYTES_MAX = 1 << 20;
+
+    /**
+     * The size beyond which a file does not grow. A reader finds a zxid by scanning its file from the start, and a new
+     * leader cannot serve until it has found the entries that a lagging follower lacks.
+     */
+    private static final long GROWN_BYTES_MAX = 64 << 20;
 
     private final LogFileAllocator allocator;
     private final boolean forceSync;
@@ -57,7 +63,7 @@ final class LogWriter {
 
     void append(long zxid, byte[] entry) throws IOException {
         int bytes = entry.length + LogFormat.RECORD_OVERHEAD_BYTES;
-        if (channel != null && position + bytes + BatchEnd.BYTES > size && allocator.hasSpare()) {
+        if (position + bytes + BatchEnd.BYTES > size && (allocator.hasSpare() || position >= GROWN_BYTES_MAX)) {
             roll();
         }
         if (channel == null) {

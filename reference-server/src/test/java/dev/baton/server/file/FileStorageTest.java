@@ -3,6 +3,7 @@ package dev.baton.server.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.server.storage.LogCursor;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
 import dev.baton.server.tree.DataTree;
@@ -58,6 +59,23 @@ class FileStorageTest {
         assertThat(written).hasSameSizeAs(apache);
         Arrays.fill(written, end, end + BatchEnd.BYTES, (byte) 0);
         assertThat(written).isEqualTo(apache);
+    }
+
+    /** A new leader scans a file from its start for the entries that a follower lacks, while clients wait. */
+    @Test
+    void aLogFileStopsGrowingUnderHeavyLoad() throws IOException {
+        try (FileStorage storage = new FileStorage(FileStorageOptions.in(dir), recorder, FileOpener.REAL)) {
+            storage.recover();
+            for (long zxid = 1; zxid <= 18; zxid++) {
+                storage.submit(new StorageOp.Append(zxid, zxid, Entries.create(zxid, 4 << 20, Entries.TIME)));
+                recorder.awaitPersisted(zxid);
+            }
+            assertThat(files("log.")).hasSize(2).allMatch(file -> file.toFile().length() < 70 << 20);
+            try (LogCursor cursor = storage.read(15, 17)) {
+                assertThat(LogFormat.zxidOf(cursor.next())).isEqualTo(16);
+                assertThat(LogFormat.zxidOf(cursor.next())).isEqualTo(17);
+            }
+        }
     }
 
     private List<byte[]> entriesOf(byte[] log) throws IOException {

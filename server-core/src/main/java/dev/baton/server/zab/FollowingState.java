@@ -817,8 +817,8 @@ final class FollowingState implements RoleState {
             zxids.add(entry.zxid());
             entry = context.log.entryAfter(entry.zxid());
         }
-        // Entries that are no longer in memory are already committed, and need no ACK of their own. If none of the
-        // newly durable entries is in memory, still acknowledge the last one, because the leader is waiting for an ACK.
+        // Entries are missing only if they exceeded the window's limits, and those are committed. If all are missing,
+        // still acknowledge the last one, because the leader is waiting for an ACK.
         return zxids.isEmpty() ? List.of(toInclusive) : zxids;
     }
 
