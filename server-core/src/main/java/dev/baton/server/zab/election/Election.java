@@ -169,7 +169,8 @@ public final class Election {
         own = new Vote(self, history.zxid(), 0, history.epoch());
         // A diverged member must not win even if its history is the latest, because it would spread its bad data.
         isCandidate = active.isVoter(self) && !histories.isDiverged() && !passedOver.contains(self);
-        // The others keep relaying their votes for a member that is passed over until they see a later round.
+        // Suppose that member 3 has won, and its quorum port cannot be reached. Voters that are still looking go on
+        // voting for 3, and no vote in their round beats that one. Only a later round makes them start over.
         long lastRound = heard.values().stream()
                 .map(last -> last.notification().vote())
                 .filter(theirs -> passedOver.contains(theirs.leader()))
@@ -290,8 +291,9 @@ public final class Election {
         if (counts) {
             count(from, notification);
         }
-        // New marks are news if they may reveal a loss, because the others may have counted a vote without knowing of
-        // it.
+        // Suppose that a write is stored only on voters 1 and 2, and then 2 loses its disk. Voter 3 may know nothing of
+        // the loss, count the vote of 2 like any other, and elect a leader without the write. So while any voter has
+        // lost data, this member sends new marks to all voters immediately, even if its vote has not changed.
         boolean hasNews = isUndecided()
                 && (!shown.equals(shownVote())
                         || hidden != hidesVoteFromApache()
@@ -300,6 +302,7 @@ public final class Election {
         if (hasNews) {
             sendToAll();
         }
+        // The sender needs no answer of its own if it has just been sent the news, or already has the same vote.
         boolean isInformed = counts && (hasNews || notification.vote().equals(vote));
         if (mayAnswer && !isInformed) {
             send(from);
@@ -396,8 +399,10 @@ public final class Election {
         boolean waited = waitReason != null;
         long awaitedUntil = vote.hasData() ? awaitedWithDataUntil : awaitedWithoutDataUntil;
         SortedSet<Long> supporters = quorum.voters(voter -> vote.hasCandidate() && hasCast(voter, vote));
-        // A Baton candidate that already leads counts the promises itself. If this member held out for a list that only
-        // it knows, its vote would keep electing leaders that then wait for it in vain.
+        // Suppose that a new member list has reached only this member, and too few of the new voters are running. The
+        // others elect a leader under the old list, with this member's vote, and that leader needs its promise. If this
+        // member held out for the new list, the leader would time out, and so would each one after it. So once a Baton
+        // candidate leads, its list decides. That is safe, because the leader counts the promises itself.
         boolean leads = leads(vote.leader()) && isBaton(vote.leader()) && hasCast(vote.leader(), vote);
         QuorumVerifier deciding = leads ? quorumOf(vote.leader()) : quorum;
         waitReason = waitReason(deciding, supporters, nowNanos < awaitedUntil ? unheardVoters() : new TreeSet<>());
@@ -408,7 +413,9 @@ public final class Election {
                 && nowNanos >= awaitedUntil
                 && histories.votersWithLostData().isEmpty()
                 && !deciding.isQuorum(supporters::contains)) {
-            // The leader has counted votes that cannot reach this member, and is waiting for it.
+            // Suppose that two of five voters are down, and the link between this member and another voter is cut. The
+            // candidate hears from both and leads, but cannot establish its epoch without this member, which sees only
+            // two votes. This member therefore takes the leader's word for the quorum, unless data may be at risk.
             decide(vote);
         } else if (!deciding.isQuorum(supporters::contains)) {
             finalizeAt = NEVER;
