@@ -40,19 +40,22 @@ def draw(frozen_page, benchmarks_page):
         # Only a fence rules losses out.
         return ("0 lost in this run", PLAIN) if count == "0" else (f"{count} lost", BAD)
 
+    def effects(row):
+        return ", ".join(f"{row[kind]} {kind.lower()}" for kind in ("Lost", "Duplicated", "Unprocessed") if row[kind] != "0") or "0"
+
     libraries = list(dict.fromkeys(library for library, _ in bank))
     top, y = grid(0, "Lock holders freeze: lost updates in PostgreSQL",
                   f"{bank['Baton', 'none']['Freezes']} freezes in each cell, and {bank['Baton', 'fence']['Freezes']} with Baton's fence",
                   ("lock alone", "check before the write", "fence in the database"),
                   [(library, [lost(library, protection) for protection in ("none", "check", "fence")]) for library in libraries])
     bottom, height = grid(y, "Servers restart: what the application notices",
-                          f"{restarts[0]['Events']} restarts and leader kills of three Apache ZooKeeper servers",
-                          ("errors", "lost or duplicated effects", "leadership changes"),
-                          [(row["Library"], [outcome(count, count) for count in (
-                              row["Errors"], str(int(row["Lost"]) + int(row["Duplicated"])), row["Leadership changes"])])
+                          f"{restarts[0]['Events']} restarts and leader kills of three Apache ZooKeeper servers. "
+                          "An unprocessed queue item had not arrived a minute later.",
+                          ("failed calls and job runs", "wrong or missing effects", "leadership changes"),
+                          [(row["Library"], [outcome(count, count) for count in (row["Errors"], effects(row), row["Leadership changes"])])
                            for row in restarts])
     alone = ", ".join(f"{library} {bank[library, 'none']['Lost deposits']}" for library in libraries)
     fenced = ", ".join(f"{library} {row['Lost deposits']}" for (library, protection), row in bank.items() if protection == "fence")
-    effects = "; ".join(f"{row['Library']} {int(row['Lost']) + int(row['Duplicated'])}" for row in restarts)
-    title = f"Updates lost to frozen holders with a lock alone: {alone}. With a fence: {fenced}. Effects lost or duplicated during server restarts: {effects}."
+    restarted = "; ".join(f"{row['Library']}: {effects(row)}" for row in restarts)
+    title = f"Updates lost to frozen holders with a lock alone: {alone}. With a fence: {fenced}. Wrong or missing effects during server restarts, with {restarted}."
     return picture(title, height, top + [line(f"M20 {y}H840")] + bottom)

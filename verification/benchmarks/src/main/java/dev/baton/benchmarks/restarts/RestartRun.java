@@ -140,7 +140,7 @@ final class RestartRun {
                 caller.thread.join(PATIENCE.toMillis() * 2);
             }
         }
-        await(ledger::hasHandledAll); // items that are still missing afterwards count as lost
+        await(ledger::hasHandledAll); // items that are still missing afterwards count as unprocessed
         // One more increment reads the total. It is not recorded as a call, so subtract it.
         ledger.compareIncrements(Activity.COUNTER, instances.get(0).incrementCounter() - 1);
         ledger.compareIncrements(Activity.VALUE, instances.get(0).incrementValue() - 1);

@@ -30,8 +30,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = "Restarts the members of an ensemble in turn, and kills the leader at every fourth event, while"
                 + " two clients use the recipes.",
-        footer = "Exits with 1 if Baton's recipes had an error, a lost or duplicated effect, a leadership change"
-                + " or an interrupted task.")
+        footer = "Exits with 1 if Baton's recipes had an error, an unprocessed item, a lost or duplicated effect,"
+                + " a leadership change or an interrupted task.")
 public final class RestartsCommand implements Callable<Integer> {
     private static final int MEMBERS = 3;
 
@@ -160,9 +160,11 @@ public final class RestartsCommand implements Callable<Integer> {
 
     private boolean report(String title, Ledger ledger) {
         PrintWriter terminal = spec.commandLine().getOut();
-        terminal.println("| activity | succeeded | errors | lost | duplicated | slowest call, ms | kinds of errors |");
+        terminal.println(
+                "| activity | succeeded | errors | lost or unprocessed | duplicated | slowest call, ms | kinds of errors |");
         terminal.println("|---|---:|---:|---:|---:|---:|---|");
         long errors = 0;
+        long unprocessed = ledger.row(Activity.QUEUE).lost();
         long lost = 0;
         long duplicated = 0;
         long pause = 0;
@@ -179,7 +181,7 @@ public final class RestartsCommand implements Callable<Integer> {
                     row.longestMillis(),
                     row.errors().isEmpty() ? "" : row.errors());
             errors += row.errorCount();
-            lost += row.lost();
+            lost += activity == Activity.QUEUE ? 0 : row.lost();
             duplicated += row.duplicated();
             // A run of the job takes most of a second by design, which is not a pause.
             pause = activity == Activity.JOB ? pause : Math.max(pause, row.longestMillis());
@@ -187,15 +189,16 @@ public final class RestartsCommand implements Callable<Integer> {
         long changes = ledger.leadershipChanges();
         terminal.printf(
                 Locale.ROOT,
-                "%n%s: %d errors, %d lost, %d duplicated, %d leadership changes, longest pause %d ms%s%n%n",
+                "%n%s: %d errors, %d unprocessed, %d lost, %d duplicated, %d leadership changes, longest pause %d ms%s%n%n",
                 title,
                 errors,
+                unprocessed,
                 lost,
                 duplicated,
                 changes,
                 pause,
                 silent ? ", " + ledger.tasksInterrupted() + " of " + ledger.tasksStarted() + " tasks interrupted" : "");
         terminal.flush();
-        return errors + lost + duplicated + changes + ledger.tasksInterrupted() == 0;
+        return errors + unprocessed + lost + duplicated + changes + ledger.tasksInterrupted() == 0;
     }
 }

@@ -23,7 +23,8 @@ class RestartsCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"baton", "apache"})
     void anApplicationWithBatonNoticesNothing(String server) {
-        assertThat(run(server, "baton")).contains(": 0 errors, 0 lost, 0 duplicated, 0 leadership changes");
+        assertThat(run(server, "baton"))
+                .contains(": 0 errors, 0 unprocessed, 0 lost, 0 duplicated, 0 leadership changes");
     }
 
     /** Curator ends a leadership whenever its connection is lost, so this shows that the events reach the clients. */
