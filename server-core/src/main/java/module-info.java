@@ -17,6 +17,12 @@ module dev.baton.server.core {
     exports dev.baton.server.health to
             dev.baton.server,
             dev.baton.testing;
+    exports dev.baton.server.monitoring to
+            dev.baton.server,
+            dev.baton.testing;
+    exports dev.baton.server.stats to
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.server.quorum to
             dev.baton.server,
             dev.baton.testing;

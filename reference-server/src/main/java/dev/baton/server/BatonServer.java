@@ -6,7 +6,8 @@ import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.admin.LeaderMoves;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.EnsembleStats;
+import dev.baton.server.stats.ZxidDigest;
 import dev.baton.server.tree.DataTree;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -136,8 +137,8 @@ public final class BatonServer implements AutoCloseable {
     /** Returns the current role, epoch and last zxid of this server. */
     public ServerStatus status() {
         return parts.eventLoop.await(() -> {
-            ServerView.EnsembleStats stats = parts.driver.view().ensemble();
-            ServerView.ZxidDigest tree = parts.driver.view().digest();
+            EnsembleStats stats = parts.driver.view().ensemble();
+            ZxidDigest tree = parts.driver.view().digest();
             return new ServerStatus(
                     ServerStatus.Role.valueOf(stats.mode().name()),
                     stats.leader(),

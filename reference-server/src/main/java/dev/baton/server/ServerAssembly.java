@@ -35,7 +35,7 @@ import dev.baton.server.start.PortChecks;
 import dev.baton.server.start.SecretFiles;
 import dev.baton.server.start.StartChecks;
 import dev.baton.server.statemachine.Server;
-import dev.baton.server.statemachine.ServerView.Mode;
+import dev.baton.server.stats.ServerMode;
 import dev.baton.server.storage.RecoveredState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -285,7 +285,7 @@ final class ServerAssembly {
         audit(AuditLog::started);
         if (options.ensembleConfig().isEmpty()) {
             eventLoop.await(Executors.callable(
-                    () -> driver.report(events -> events.serving(Mode.STANDALONE, -1, recovered.lastZxid()))));
+                    () -> driver.report(events -> events.serving(ServerMode.STANDALONE, -1, recovered.lastZxid()))));
         }
     }
 

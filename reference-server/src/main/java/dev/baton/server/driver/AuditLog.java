@@ -3,8 +3,8 @@ package dev.baton.server.driver;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import dev.baton.server.statemachine.ClientChannel;
-import dev.baton.server.statemachine.ServerEvents;
+import dev.baton.server.auth.RemoteClient;
+import dev.baton.server.monitoring.ServerEvents;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -80,24 +80,24 @@ public final class AuditLog implements ServerEvents {
 
     /** Logs a wrong session password. An attempt to resume a session that no longer exists is not suspicious. */
     @Override
-    public void resumeRefused(long sessionId, boolean known, ClientChannel channel) {
+    public void resumeRefused(long sessionId, boolean known, RemoteClient client) {
         if (known) {
             write(
                     new Fields()
                             .withSession(sessionId)
-                            .with("ip", channel.peer().address().toString())
+                            .with("ip", client.address().toString())
                             .with("operation", "resumeSession"),
                     FAILURE);
         }
     }
 
     @Override
-    public void authenticationFailed(long sessionId, ClientChannel channel, String scheme, String user) {
+    public void authenticationFailed(long sessionId, RemoteClient client, String scheme, String user) {
         write(
                 new Fields()
                         .withSession(sessionId)
                         .with("user", user)
-                        .with("ip", channel.peer().address().toString())
+                        .with("ip", client.address().toString())
                         .with("operation", "authenticate")
                         .with("scheme", scheme),
                 FAILURE);

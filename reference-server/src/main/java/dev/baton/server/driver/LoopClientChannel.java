@@ -1,8 +1,8 @@
 package dev.baton.server.driver;
 
+import dev.baton.server.auth.RemoteClient;
 import dev.baton.server.statemachine.ClientChannel;
 import dev.baton.server.statemachine.CloseReason;
-import dev.baton.server.statemachine.RemoteClient;
 
 /** A client's connection. All methods are called on the event loop. */
 public abstract class LoopClientChannel extends ClientChannel {

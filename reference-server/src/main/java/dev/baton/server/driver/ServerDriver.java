@@ -1,12 +1,12 @@
 package dev.baton.server.driver;
 
+import dev.baton.server.monitoring.ServerEvents;
+import dev.baton.server.monitoring.Trends;
 import dev.baton.server.statemachine.ClientChannel;
 import dev.baton.server.statemachine.ClientClose;
 import dev.baton.server.statemachine.Server;
-import dev.baton.server.statemachine.ServerEvents;
 import dev.baton.server.statemachine.ServerOutbox;
 import dev.baton.server.statemachine.ServerView;
-import dev.baton.server.statemachine.Trends;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
 import dev.baton.server.tree.DataTree;

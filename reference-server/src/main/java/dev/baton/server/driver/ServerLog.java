@@ -1,8 +1,8 @@
 package dev.baton.server.driver;
 
-import dev.baton.server.statemachine.ClientChannel;
-import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.auth.RemoteClient;
+import dev.baton.server.monitoring.ServerEvents;
+import dev.baton.server.stats.ServerMode;
 import dev.baton.server.zab.Severity;
 import dev.baton.server.zab.TransitionReason;
 import dev.baton.server.zab.ZabPhase;
@@ -45,17 +45,16 @@ final class ServerLog implements ServerEvents {
     }
 
     @Override
-    public void sessionOpened(long sessionId, int timeoutMillis, ClientChannel channel) {
+    public void sessionOpened(long sessionId, int timeoutMillis, RemoteClient client) {
         if (LOG.isDebugEnabled() && mayWrite()) {
-            LOG.debug("session opened id={} timeoutMillis={} client={}", hex(sessionId), timeoutMillis, channel.peer());
+            LOG.debug("session opened id={} timeoutMillis={} client={}", hex(sessionId), timeoutMillis, client);
         }
     }
 
     @Override
-    public void sessionResumed(long sessionId, int timeoutMillis, ClientChannel channel) {
+    public void sessionResumed(long sessionId, int timeoutMillis, RemoteClient client) {
         if (LOG.isDebugEnabled() && mayWrite()) {
-            LOG.debug(
-                    "session resumed id={} timeoutMillis={} client={}", hex(sessionId), timeoutMillis, channel.peer());
+            LOG.debug("session resumed id={} timeoutMillis={} client={}", hex(sessionId), timeoutMillis, client);
         }
     }
 
@@ -83,22 +82,22 @@ final class ServerLog implements ServerEvents {
     }
 
     @Override
-    public void resumeRefused(long sessionId, boolean known, ClientChannel channel) {
+    public void resumeRefused(long sessionId, boolean known, RemoteClient client) {
         if (mayWrite()) {
             LOG.info(
                     "session resume refused id={} reason={} client={}",
                     hex(sessionId),
                     known ? "wrong-password" : "unknown",
-                    channel.peer());
+                    client);
         }
     }
 
     @Override
-    public void authenticationFailed(long sessionId, ClientChannel channel, String scheme, String user) {
+    public void authenticationFailed(long sessionId, RemoteClient client, String scheme, String user) {
         if (mayWrite()) {
             LOG.info(
                     "authentication failed client={} scheme={} user={} session={}",
-                    channel.peer(),
+                    client,
                     excerpt(scheme),
                     excerpt(user),
                     hex(sessionId));
@@ -149,7 +148,7 @@ final class ServerLog implements ServerEvents {
     }
 
     @Override
-    public void serving(ServerView.Mode mode, long leader, long zxid) {
+    public void serving(ServerMode mode, long leader, long zxid) {
         LOG.info("serving mode={} leader={} zxid={}", mode.name().toLowerCase(Locale.ROOT), leader, hex(zxid));
     }
 
@@ -189,7 +188,7 @@ final class ServerLog implements ServerEvents {
             long member,
             String address,
             long lostMillis,
-            @Nullable Synchronisation synchronisation,
+            @Nullable Synchronization synchronization,
             @Nullable Quorum quorum) {
         LOG.info(
                 "{}={} address={} lost={}{}{}",
@@ -197,10 +196,10 @@ final class ServerLog implements ServerEvents {
                 member,
                 address,
                 seconds(lostMillis),
-                synchronisation == null
+                synchronization == null
                         ? ""
-                        : " behind=" + synchronisation.missingCount() + " sync=" + synchronisation.action()
-                                + " seconds=" + seconds(synchronisation.millis()),
+                        : " behind=" + synchronization.missingCount() + " sync=" + synchronization.action()
+                                + " seconds=" + seconds(synchronization.millis()),
                 text(quorum));
     }
 
@@ -320,12 +319,12 @@ final class ServerLog implements ServerEvents {
     }
 
     @Override
-    public void limitReached(long sessionId, @Nullable ClientChannel channel, String problem) {
+    public void limitReached(long sessionId, @Nullable RemoteClient client, String problem) {
         if (mayWrite()) {
             LOG.warn(
                     "client limit reached session={} client={} problem={}",
                     hex(sessionId),
-                    channel == null ? "-" : channel.peer(),
+                    client == null ? "-" : client,
                     excerpt(problem));
         }
     }

@@ -1,7 +1,7 @@
 package dev.baton.server.driver;
 
+import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.statemachine.Server;
-import dev.baton.server.statemachine.ServerEvents;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.StorageException;
 import dev.baton.server.storage.StorageListener;

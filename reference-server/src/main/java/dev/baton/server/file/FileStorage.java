@@ -1,6 +1,6 @@
 package dev.baton.server.file;
 
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.Summary;
 import dev.baton.server.storage.LogCursor;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.SnapshotReceiver;
@@ -363,7 +363,7 @@ public final class FileStorage implements Storage {
     }
 
     /** Returns the fsync latencies of the transaction log. Thread-safe. */
-    public ServerView.Summary logSyncTimes() {
+    public Summary logSyncTimes() {
         return log.syncTimes();
     }
 

@@ -1,6 +1,6 @@
 package dev.baton.server.file;
 
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.Summary;
 import dev.baton.server.storage.StorageException;
 import dev.baton.server.storage.StorageListener;
 import dev.baton.server.tree.DataTree;
@@ -190,7 +190,7 @@ final class LogThread implements AutoCloseable {
     }
 
     /** Returns the fsync latencies of the log. Thread-safe. */
-    ServerView.Summary syncTimes() {
+    Summary syncTimes() {
         return syncTimes.view(clock.getAsLong());
     }
 

@@ -1,7 +1,7 @@
 package dev.baton.server.file;
 
-import dev.baton.server.statemachine.DurationSummary;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.monitoring.DurationSummary;
+import dev.baton.server.stats.Summary;
 import java.time.Duration;
 
 /**
@@ -40,11 +40,11 @@ final class SyncTimes {
         }
     }
 
-    synchronized ServerView.Summary view(long nowNanos) {
+    synchronized Summary view(long nowNanos) {
         advance(nowNanos);
-        ServerView.Summary total = all.view();
-        ServerView.Summary last = recent.view();
-        return new ServerView.Summary(
+        Summary total = all.view();
+        Summary last = recent.view();
+        return new Summary(
                 total.count(),
                 total.sum(),
                 total.min(),

@@ -4,6 +4,7 @@ import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.FileStorage;
+import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.admin.ConnectionTotals;
 import dev.baton.server.net.admin.EventRecorder;
@@ -24,11 +25,10 @@ import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOption;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.statemachine.Server;
-import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerView;
-import dev.baton.server.statemachine.SideMessage;
+import dev.baton.server.stats.Summary;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.StartTimes;
+import dev.baton.server.zab.wire.SideMessage;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -125,7 +125,7 @@ public final class LocalServerInfo implements ServerInfo {
         if (clients != null) {
             clients.measureLimits(server);
         }
-        ServerView.Summary millis = logSyncTimes();
+        Summary millis = logSyncTimes();
         Runtime runtime = Runtime.getRuntime();
         server.sample(
                 millis.count() == 0 ? SideMessage.Sample.NONE : TimeUnit.MILLISECONDS.toMicros(millis.p99()),
@@ -242,7 +242,7 @@ public final class LocalServerInfo implements ServerInfo {
     }
 
     @Override
-    public ServerView.Summary logSyncTimes() {
+    public Summary logSyncTimes() {
         return storage.logSyncTimes();
     }
 
@@ -252,8 +252,8 @@ public final class LocalServerInfo implements ServerInfo {
     }
 
     @Override
-    public ServerView.Summary pauseTimes() {
-        return http == null ? ServerView.Summary.NONE : http.pauses();
+    public Summary pauseTimes() {
+        return http == null ? Summary.NONE : http.pauses();
     }
 
     @Override

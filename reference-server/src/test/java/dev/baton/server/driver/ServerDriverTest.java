@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.data.Acl;
 import dev.baton.server.auth.IpAddress;
+import dev.baton.server.auth.RemoteClient;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.MemoryBudget.Share;
-import dev.baton.server.statemachine.RemoteClient;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerLimits;

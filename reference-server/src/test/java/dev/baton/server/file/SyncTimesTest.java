@@ -2,7 +2,7 @@ package dev.baton.server.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.Summary;
 import org.junit.jupiter.api.Test;
 
 class SyncTimesTest {
@@ -38,6 +38,6 @@ class SyncTimesTest {
     void aResetForgetsAll() {
         times.record(2_000, 0);
         times.reset();
-        assertThat(times.view(0)).isEqualTo(ServerView.Summary.NONE);
+        assertThat(times.view(0)).isEqualTo(Summary.NONE);
     }
 }

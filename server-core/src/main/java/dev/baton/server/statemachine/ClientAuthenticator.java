@@ -7,6 +7,7 @@ import dev.baton.server.auth.CheckedProof;
 import dev.baton.server.auth.Identities;
 import dev.baton.server.auth.ProviderAnswer;
 import dev.baton.server.auth.SaslStep;
+import dev.baton.server.stats.Counter;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.OpCode;
 import org.jspecify.annotations.Nullable;
@@ -35,15 +36,15 @@ final class ClientAuthenticator {
     /** Handles an auth packet that no provider has checked. */
     void auth(ClientConnection connection, int xid, Auth.Request auth) {
         if (authenticator.isForeignEnsemble(auth.scheme(), auth.auth())) {
-            context.counters.ensembleRefusedCount++;
+            context.counters.increment(Counter.ENSEMBLE_REFUSED);
             failed(connection, auth.scheme(), null);
             context.connections.closeNow(connection, CloseReason.FOREIGN_ENSEMBLE);
             return;
         }
         if (authenticator.namesEnsemble(auth.scheme(), auth.auth())) {
-            context.counters.ensembleNamedCount++;
+            context.counters.increment(Counter.ENSEMBLE_NAMED);
         } else if (authenticator.isEnsembleScheme(auth.scheme())) {
-            context.counters.ensembleUncheckedCount++;
+            context.counters.increment(Counter.ENSEMBLE_UNCHECKED);
         }
         Identities more = authenticator.authenticate(connection.identities, auth.scheme(), auth.auth());
         answerAuth(connection, xid, auth.scheme(), more);
@@ -115,9 +116,10 @@ final class ClientAuthenticator {
     }
 
     private void failed(ClientConnection connection, String scheme, @Nullable String user) {
-        context.counters.authFailedCount++;
+        context.counters.increment(Counter.AUTH_FAILURES);
         long sessionId = connection.sessionId();
         String claimed = user == null ? "" : user;
-        context.out.report(events -> events.authenticationFailed(sessionId, connection.channel, scheme, claimed));
+        context.out.report(
+                events -> events.authenticationFailed(sessionId, connection.channel.peer(), scheme, claimed));
     }
 }

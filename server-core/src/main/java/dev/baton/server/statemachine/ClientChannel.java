@@ -1,5 +1,6 @@
 package dev.baton.server.statemachine;
 
+import dev.baton.server.auth.RemoteClient;
 import dev.baton.wire.io.WireWriter;
 import org.jspecify.annotations.Nullable;
 

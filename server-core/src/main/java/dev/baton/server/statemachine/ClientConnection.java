@@ -1,6 +1,7 @@
 package dev.baton.server.statemachine;
 
 import dev.baton.server.auth.Identities;
+import dev.baton.server.monitoring.LatencyMeter;
 import dev.baton.server.op.Requester;
 import dev.baton.server.session.Session;
 import dev.baton.server.watch.WatchManager;
@@ -113,7 +114,7 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
     long lastZxid;
     long lastResponseMillis;
     long lastLatencyNanos;
-    final ServerCounters.LatencyMeter latency = new ServerCounters.LatencyMeter();
+    final LatencyMeter latency = new LatencyMeter();
 
     /** Writes an event frame to a connection. */
     interface EventWriter {

@@ -3,12 +3,14 @@ package dev.baton.server.statemachine;
 import dev.baton.server.auth.AccessControl;
 import dev.baton.server.auth.Authenticator;
 import dev.baton.server.health.Limit;
+import dev.baton.server.monitoring.ServerCounters;
 import dev.baton.server.op.Handlers;
 import dev.baton.server.prepare.PrepareOptions;
 import dev.baton.server.prepare.PreparedTxn;
 import dev.baton.server.prepare.TxnPreparer;
 import dev.baton.server.statemachine.MemoryBudget.Demand;
 import dev.baton.server.statemachine.MemoryBudget.Share;
+import dev.baton.server.stats.Counter;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.ApplyResult;
 import dev.baton.server.tree.DataTree;
@@ -38,7 +40,6 @@ final class ClientService {
     final RequestPipeline requests;
     final ReadScheduler reads;
     final ReplyMemory memory;
-    final WriteStages stages;
     final SessionManager sessionManager;
     final SessionExpirer expirer;
     final SnapshotScheduler snapshots;
@@ -50,6 +51,7 @@ final class ClientService {
     private final TxnPreparer preparer;
     private final ReplyWriter replies;
     private final Reaper reaper;
+    private long lastConnectionNumber;
 
     /** Whether the digest in the last transaction differed from the tree's. */
     private boolean mismatchInLog;
@@ -57,7 +59,7 @@ final class ClientService {
     /** Whether the server has warned of a small heap since it last began serving. */
     private boolean heapWarned;
 
-    ClientService(ServerContext context, RecoveredState state, MemberMonitor monitor) {
+    ClientService(ServerContext context, RecoveredState state) {
         this.context = context;
         tree = context.tree;
         counters = context.counters;
@@ -89,7 +91,6 @@ final class ClientService {
         reads = new ReadScheduler(context, replies, memory, access, watches);
         LocalSessions locals = new LocalSessions(context);
         proposer = new Proposer(context, preparer, locals);
-        stages = new WriteStages(context, monitor);
         requests = new RequestPipeline(
                 context,
                 replies,
@@ -97,10 +98,8 @@ final class ClientService {
                 memory,
                 proposer,
                 locals,
-                stages,
-                new ClientAuthenticator(context, authenticator, replies),
-                monitor);
-        sessionManager = new SessionManager(context, replies, proposer, monitor);
+                new ClientAuthenticator(context, authenticator, replies));
+        sessionManager = new SessionManager(context, replies, proposer);
         expirer = new SessionExpirer(context, proposer, preparer, locals);
         reaper = new Reaper(context, proposer, preparer);
         snapshots = new SnapshotScheduler(context, state, this::oldStateBytesMax);
@@ -200,11 +199,10 @@ final class ClientService {
 
     void opened(ClientChannel channel) {
         Verify.that(channel.connection == null, "a channel must be opened only once");
-        counters.connectionCount++;
         context.connections.add(new ClientConnection(
                 channel,
                 context.backlog,
-                counters.connectionCount,
+                ++lastConnectionNumber,
                 authenticator.initial(channel.peer().address(), channel.peer().transportIds()),
                 watches,
                 replies,
@@ -309,10 +307,9 @@ final class ClientService {
                 entry.zxid());
         checkDigest(entry, prepared != null);
         context.digests.applied(entry.zxid());
-        counters.commitCount++;
-        recordPropagation(entry, prepared != null);
         snapshots.logged(committed.sizeBytes());
-        counters.applied(entry.zxid(), tree);
+        counters.applied(tree);
+        counters.propagated(context.wallMillis - entry.header().timeMillis(), context.isStandalone(), prepared != null);
         ClientConnection connection = write == null ? null : write.connection();
         TxnType type = entry.header().type();
         if (type == TxnType.CREATE_SESSION) {
@@ -323,7 +320,7 @@ final class ClientService {
         } else if (type == TxnType.CLOSE_SESSION) {
             sessionManager.closed(entry, connection, ephemeralsBefore - tree.ephemeralCount());
         } else if (type == TxnType.ERROR) {
-            counters.failedWriteCount++;
+            counters.increment(Counter.FAILED_WRITES);
         }
         if (write != null) {
             requests.applied(write, result, entry.zxid());
@@ -333,15 +330,6 @@ final class ClientService {
                 && context.isServing()
                 && tree.heapBytes() > context.limits.memory().comfortableTreeBytes()) {
             checkHeap();
-        }
-    }
-
-    /** Records how long ago the leader proposed the transaction. The clocks of the two members can differ. */
-    private void recordPropagation(TxnEntry entry, boolean preparedHere) {
-        long millis = context.wallMillis - entry.header().timeMillis();
-        counters.propagationMillis.record(millis);
-        if (!context.isStandalone()) {
-            (preparedHere ? counters.quorumAckMillis : counters.commitPropagationMillis).record(millis);
         }
     }
 
@@ -373,7 +361,7 @@ final class ClientService {
                 "the tree's digest must match the one that was prepared",
                 tree.digest(),
                 digest.treeDigest());
-        counters.digestMismatchCount++;
+        counters.increment(Counter.DIGEST_MISMATCHES);
         long actual = tree.digest();
         context.out.report(events -> events.digestMismatch(entry.zxid(), digest.treeDigest(), actual));
     }

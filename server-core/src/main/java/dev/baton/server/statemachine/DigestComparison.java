@@ -1,10 +1,12 @@
 package dev.baton.server.statemachine;
 
 import dev.baton.server.quorum.QuorumVerifier;
+import dev.baton.server.stats.Counter;
 import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.Severity;
 import dev.baton.server.zab.ZabMachine;
 import dev.baton.server.zab.log.Zxid;
+import dev.baton.server.zab.wire.SideMessage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -409,7 +411,7 @@ final class DigestComparison {
         if (outvoted) {
             outvoted = false;
             context.out.reportProblem(Severity.ERROR, verdict);
-            context.counters.digestMismatchCount++;
+            context.counters.increment(Counter.DIGEST_MISMATCHES);
             zab.leaveWithDivergedData(/* repair= */ repairCount++ < REPAIRS_MAX);
         }
     }

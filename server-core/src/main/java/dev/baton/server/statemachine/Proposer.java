@@ -8,6 +8,7 @@ import dev.baton.server.prepare.TxnContext;
 import dev.baton.server.prepare.TxnPreparer;
 import dev.baton.server.session.Session;
 import dev.baton.server.session.SessionIds;
+import dev.baton.server.stats.Counter;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.verify.Verify;
 import dev.baton.server.zab.PeerMessage;
@@ -323,7 +324,7 @@ final class Proposer {
      */
     private long proposeOrForward(
             ClientConnection connection, Session<ClientConnection> session, QueuedRequest pending, OpRequest request) {
-        context.counters.writeCount++;
+        context.counters.increment(Counter.WRITES);
         connection.markProposed(context.nowNanos);
         if (locals.answers(session, pending, request)) {
             return 0;
@@ -406,8 +407,7 @@ final class Proposer {
             held = Math.min(held, context.limits.proposalBytesMax());
         }
         add(new PendingWrite(header.clientId(), header.cxid(), zxid, held, txn, connection, request));
-        context.counters.proposed(entry.length);
-        context.memberCounters.proposed(zxid, context.nowNanos);
+        context.monitor.proposed(zxid, entry.length);
         context.zab.propose(new LogEntry(zxid, entry));
     }
 
@@ -553,7 +553,7 @@ final class Proposer {
         }
         List<AclId> ids = request.identities();
         Identities who = Identities.forwarded(ids == null ? List.of() : ids);
-        context.counters.writeCount++;
+        context.counters.increment(Counter.WRITES);
         TxnContext txnContext = next(request.sessionId(), request.cxid(), who);
         PreparedTxn txn = movedMeanwhile && needsOwner(request.opCode())
                 ? preparer.refuse(ErrorCode.SESSION_MOVED, txnContext)

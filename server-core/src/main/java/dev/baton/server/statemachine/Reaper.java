@@ -2,6 +2,7 @@ package dev.baton.server.statemachine;
 
 import dev.baton.server.prepare.PreparedTxn;
 import dev.baton.server.prepare.TxnPreparer;
+import dev.baton.server.stats.Counter;
 import dev.baton.server.tree.DataTree;
 import dev.baton.wire.path.ZnodePath;
 import java.util.ArrayDeque;
@@ -267,7 +268,7 @@ final class Reaper {
         inFlight.put(path, lastZxid);
         inFlightChars += path.length();
         unreportedCount++;
-        context.counters.reapedCount++;
+        context.counters.increment(Counter.REAPED_ZNODES);
         String parent = ZnodePath.parentKey(path);
         if (!parent.isEmpty()) {
             // Check the parent next, since this may have been its last child. Nested containers would otherwise need

@@ -2,6 +2,7 @@ package dev.baton.server.statemachine;
 
 import dev.baton.server.health.Limit;
 import dev.baton.server.statemachine.MemoryBudget.Share;
+import dev.baton.server.stats.Counter;
 import dev.baton.server.watch.WatchManager;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -306,7 +307,7 @@ final class ReplyMemory {
     /** Closes the connection of a client that does not read fast enough, and frees its memory immediately. */
     void disconnect(ClientChannel channel) {
         ClientConnection connection = channel.connection;
-        context.counters.outboundOverflowCount++;
+        context.counters.increment(Counter.OUTBOUND_OVERFLOWS);
         context.reportLimit(
                 Limit.REPLY_MEMORY,
                 connection == null ? 0 : connection.sessionId(),

@@ -3,9 +3,11 @@ package dev.baton.server.statemachine;
 import dev.baton.data.ErrorCode;
 import dev.baton.server.auth.Identities;
 import dev.baton.server.health.Limit;
+import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.op.Handlers;
 import dev.baton.server.op.MultiResults;
 import dev.baton.server.op.ReplyBuilder;
+import dev.baton.server.stats.Counter;
 import dev.baton.server.tree.ApplyResult;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.Znode;
@@ -97,9 +99,8 @@ final class ReplyWriter implements ClientConnection.EventWriter {
             }
             return cannotWait;
         }
-        context.counters.readCount++;
-        context.counters.listHitCount += reply.listHitCount();
-        context.counters.listMissCount += reply.listMissCount();
+        context.counters.add(Counter.LIST_HITS, reply.listHitCount());
+        context.counters.add(Counter.LIST_MISSES, reply.listMissCount());
         int length = reply.close(err);
         reply.takePieces().forEach(connection.channel::append);
         work += length;
@@ -125,7 +126,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
         String path = request instanceof GetChildren.Request get
                 ? get.path()
                 : request instanceof GetChildren2.Request get ? get.path() : null;
-        return "refusing " + (path == null ? request.op() : "to list " + WriteStages.shortened(path))
+        return "refusing " + (path == null ? request.op() : "to list " + ServerEvents.shortened(path))
                 + ": the reply would have " + reservedBytes + " bytes, and the heap allows "
                 + memory.replyBytesMax() + ". Increase the heap";
     }
@@ -198,8 +199,8 @@ final class ReplyWriter implements ClientConnection.EventWriter {
             return;
         }
         connection.channel.out().writeBytes(frame.array(), 0, frame.size());
-        context.counters.watchEventCount++;
-        context.counters.watchEventBytes += frame.size() - FrameLimits.LENGTH_BYTES;
+        context.counters.increment(Counter.WATCH_EVENTS);
+        context.counters.add(Counter.WATCH_EVENT_BYTES, frame.size() - FrameLimits.LENGTH_BYTES);
         sent(connection, frame.size(), false);
     }
 
@@ -224,7 +225,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
     }
 
     private void sent(ClientConnection connection, int length, boolean admittedLarge) {
-        context.counters.sentCount++;
+        context.counters.packetSent();
         connection.sentCount++;
         context.out.dirty(connection.channel);
         connection.channel.frameAdded();

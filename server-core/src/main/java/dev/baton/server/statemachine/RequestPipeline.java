@@ -3,6 +3,7 @@ package dev.baton.server.statemachine;
 import dev.baton.data.CreateMode;
 import dev.baton.data.ErrorCode;
 import dev.baton.server.auth.CheckedProof;
+import dev.baton.server.monitoring.AuditedWrites;
 import dev.baton.server.session.Session;
 import dev.baton.server.tree.ApplyResult;
 import dev.baton.server.txn.TxnType;
@@ -43,13 +44,11 @@ final class RequestPipeline {
     private static final Sync.Request SYNC = new Sync.Request("/");
 
     private final ServerContext context;
-    private final MemberMonitor monitor;
     private final ReadScheduler reads;
     private final ReplyMemory memory;
     private final ReplyWriter replies;
     private final Proposer proposer;
     private final LocalSessions locals;
-    private final WriteStages stages;
     private final ClientAuthenticator authenticator;
     private final ReplySizeEstimator estimate;
     private final ArrayDeque<PendingSync> syncs = new ArrayDeque<>();
@@ -61,17 +60,13 @@ final class RequestPipeline {
             ReplyMemory memory,
             Proposer proposer,
             LocalSessions locals,
-            WriteStages stages,
-            ClientAuthenticator authenticator,
-            MemberMonitor monitor) {
-        this.monitor = monitor;
+            ClientAuthenticator authenticator) {
         this.context = context;
         this.replies = replies;
         this.reads = reads;
         this.memory = memory;
         this.proposer = proposer;
         this.locals = locals;
-        this.stages = stages;
         this.authenticator = authenticator;
         this.estimate = new ReplySizeEstimator(context.tree);
     }
@@ -176,7 +171,7 @@ final class RequestPipeline {
         dequeue(connection);
         OpRequest write = request.request();
         OpCode op = write.op();
-        stages.answered(connection.sessionId(), request, write, zxid);
+        context.monitor.stages.answered(connection.sessionId(), write, zxid, request.sinceNanos, request.proposedNanos);
         if (result.type() == TxnType.ERROR && result.err() == ErrorCode.SESSION_MOVED.code()) {
             // The session has moved to another connection. Close this connection instead of replying, so that the
             // client doesn't take the error for the result of its write.
@@ -184,7 +179,9 @@ final class RequestPipeline {
             return;
         }
         replies.write(connection, request, op, result, zxid);
-        AuditedWrites.report(context.out, connection.sessionId(), request.who, write, result);
+        if (context.out.isAudited()) {
+            AuditedWrites.report(context, connection.sessionId(), request.who, write, result);
+        }
         if (op == OpCode.CLOSE_SESSION) {
             context.connections.closeAfterFlush(connection, CloseReason.SESSION_CLOSED);
         }
@@ -227,7 +224,7 @@ final class RequestPipeline {
 
     private void count(ClientConnection connection) {
         connection.receivedCount++;
-        context.counters.receivedCount++;
+        context.counters.packetReceived();
     }
 
     /** Returns whether to handle a frame now. A frame that arrives during the handshake is queued for later instead. */
@@ -303,7 +300,7 @@ final class RequestPipeline {
      * instead, so that the client moves to another server before its lease runs out.
      */
     private void admitLocal(ClientConnection connection, int xid, OpRequest request, int bytes, long sinceNanos) {
-        if (request.op() == OpCode.PING && (connection.queue.isEmpty() || !monitor.isOutOfContact())) {
+        if (request.op() == OpCode.PING && (connection.queue.isEmpty() || !context.contact.isOutOfContact())) {
             replies.read(connection, xid, request, connection.identities, sinceNanos, /* cannotWait= */ true);
         } else {
             admitRead(connection, xid, request, bytes, sinceNanos);

@@ -3,8 +3,10 @@ package dev.baton.server.statemachine;
 import dev.baton.server.auth.CheckedProof;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.health.Limit;
-import dev.baton.server.quorum.QuorumVerifier;
-import dev.baton.server.statemachine.ServerView.Mode;
+import dev.baton.server.monitoring.ServerEvents;
+import dev.baton.server.monitoring.ServerMonitor;
+import dev.baton.server.monitoring.Trends;
+import dev.baton.server.stats.ServerMode;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.verify.Verify;
@@ -18,6 +20,7 @@ import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
+import dev.baton.server.zab.wire.SideMessage;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.session.ConnectRequest;
@@ -60,8 +63,7 @@ public final class Server implements PeerListener {
 
     private final ServerContext context;
     private final ZabMachine zab;
-    private final Trends trends;
-    private final MemberMonitor monitor;
+    private final ServerMonitor monitor;
     private final ClientService service;
     private final TreeSender treeSender;
     private final ServerView view;
@@ -89,11 +91,10 @@ public final class Server implements PeerListener {
     public Server(ServerConfig config, RecoveredState state) {
         context = new ServerContext(config, state);
         zab = context.zab;
-        trends = new Trends(context);
-        monitor = new MemberMonitor(context, trends);
-        service = new ClientService(context, state, monitor);
+        monitor = context.monitor;
+        service = new ClientService(context, state);
         treeSender = new TreeSender(context.out, context.tree, service::oldStateBytesMax);
-        view = new ServerView(context, service, monitor, trends);
+        view = new ServerView(context, service);
         publishedConfig = context.zabConfig.ensembleConfig();
     }
 
@@ -120,7 +121,7 @@ public final class Server implements PeerListener {
      */
     public void beginTurn(long nowNanos, long wallMillis) {
         if (started) {
-            service.stages.endTurn();
+            monitor.stages.endTurn(zab.lastZxid(), zab.persistedZxid());
         }
         context.nowNanos = started ? Math.max(context.nowNanos, nowNanos) : nowNanos;
         context.wallMillis = wallMillis;
@@ -164,8 +165,9 @@ public final class Server implements PeerListener {
         }
         long memberDeadline = Math.min(
                 Math.min(zab.nextDeadlineNanos(), context.movingUntilNanos),
-                Math.min(readOnlyAtNanos, monitor.nextDeadlineNanos()));
-        memberDeadline = Math.min(memberDeadline, context.digests.nextDeadlineNanos());
+                Math.min(readOnlyAtNanos, context.contact.nextDeadlineNanos()));
+        memberDeadline = Math.min(
+                memberDeadline, Math.min(context.digests.nextDeadlineNanos(), monitor.members.nextDeadlineNanos()));
         return Math.min(service.nextDeadlineNanos(), Math.max(context.nowNanos, memberDeadline));
     }
 
@@ -185,9 +187,15 @@ public final class Server implements PeerListener {
         if (context.nowNanos >= readOnlyAtNanos) {
             beginReadOnly();
         }
-        monitor.check();
+        checkMembers();
         service.deadline();
         takeResults();
+    }
+
+    /** Decides whether this member is cut off, and then reports what has changed about any member. */
+    private void checkMembers() {
+        context.contact.check();
+        monitor.members.check();
     }
 
     /**
@@ -307,7 +315,7 @@ public final class Server implements PeerListener {
                 zab.requestedTreeToken());
         zab.persisted(token);
         takeResults();
-        measureAck(context.self(), zab.persistedZxid());
+        monitor.acknowledged(context.self(), zab.persistedZxid());
         takeResultsAndResume();
     }
 
@@ -342,12 +350,12 @@ public final class Server implements PeerListener {
 
     /** Records that the disk holding a directory is low on space, or has recovered. */
     public void diskSpace(String directory, boolean low) {
-        context.disks.space(directory, low);
+        monitor.disks.space(directory, low);
     }
 
     /** Records that a sync of the transaction log was slow, or is still pending. */
     public void diskSlow() {
-        context.disks.slowSync(context.nowNanos);
+        monitor.disks.slowSync();
     }
 
     /**
@@ -369,7 +377,7 @@ public final class Server implements PeerListener {
     @Override
     public void peerUp(long peer, PeerConnectionType type) {
         if (type == PeerConnectionType.ELECTION) {
-            monitor.onElectionConnectionOpened(peer);
+            monitor.members.onElectionConnectionOpened(peer);
         }
         zab.peerUp(peer, type);
         takeResultsAndResume();
@@ -378,70 +386,84 @@ public final class Server implements PeerListener {
     @Override
     public void peerDown(long peer, PeerConnectionType type) {
         if (type == PeerConnectionType.ELECTION) {
-            monitor.onElectionConnectionClosed(peer);
+            monitor.members.onElectionConnectionClosed(peer);
         } else {
             forget(peer);
-            monitor.connectionEnded(peer);
+            monitor.members.connectionEnded(peer);
         }
         zab.peerDown(peer, type);
         takeResultsAndResume();
-        monitor.check();
+        checkMembers();
     }
 
     @Override
     public void unreachable(long peer, PeerConnectionType type, String reason) {
-        monitor.unreachable(peer, type, reason);
+        monitor.members.unreachable(peer, type, reason);
+        checkMembers();
     }
 
     @Override
     public void duplicated(long peer, String lastAddress) {
-        monitor.duplicated(peer, lastAddress);
+        monitor.members.duplicated(peer, lastAddress);
     }
 
     @Override
     public void received(long peer, PeerMessage message) {
-        monitor.heard(peer, message instanceof PeerMessage.Election);
-        if (message instanceof PeerMessage.Side side) {
-            receivedSide(peer, side);
-            return;
-        }
+        context.contact.heard(peer);
+        monitor.heard(peer, message);
         String violation = service.entries.defectOf(message, context.isServing() && peer == zab.master());
         if (violation != null) {
             zab.refuse(peer, violation);
             takeResultsAndResume();
-            return;
-        }
-        context.memberCounters.received(message, context.wallMillis);
-        if (message instanceof PeerMessage.Ack ack) {
-            measureAck(peer, ack.zxid());
-        } else if (message instanceof PeerMessage.Ping && context.isServing() && !context.isLeading()) {
-            zab.touch(service.sessionManager.takeTouches());
+        } else if (message instanceof PeerMessage.Side side) {
+            receivedSide(peer, side);
+        } else if (message instanceof PeerMessage.Ping ping) {
+            receivedPing(peer, ping);
+        } else if (message instanceof PeerMessage.Ack ack && Zxid.isStart(ack.zxid())) {
+            receivedNewLeaderAck(peer, ack);
         } else if (message instanceof PeerMessage.Request request && request.isSync()) {
-            if (context.isLeading()) {
-                context.zabConfig
-                        .leaderPolicy()
-                        .onForwardedRequest(() -> service.sessionManager.touch(request.sessionId()));
-            }
-            if (service.proposer.mustWait(peer, request)) {
-                service.proposer.request(peer, request);
-                takeResultsAndResume();
-                return;
-            }
+            receivedSync(peer, request);
+        } else {
+            deliver(peer, message);
         }
+    }
+
+    /** Passes a message to ZAB, and then to the client service if ZAB leaves it to the server. */
+    private void deliver(long peer, PeerMessage message) {
         if (zab.received(peer, message) && context.isServing()) {
             service.received(peer, message);
         }
-        if (message instanceof PeerMessage.Ping || message instanceof PeerMessage.Pong) {
-            trends.inform(peer);
-        }
+        monitor.delivered(peer, message);
         takeResultsAndResume();
-        if (message instanceof PeerMessage.Ack ack && Zxid.isStart(ack.zxid())) {
-            // The learner has acknowledged NEWLEADER and starts serving, so check its digest and its health now.
-            context.digests.ask();
-            monitor.check();
-        } else if (message instanceof PeerMessage.Ping) {
-            context.digests.check();
-            monitor.pinged();
+    }
+
+    /** Answers the master's ping with the sessions that this learner has heard from, and runs the periodic checks. */
+    private void receivedPing(long peer, PeerMessage.Ping ping) {
+        if (context.isServing() && !context.isLeading()) {
+            zab.touch(service.sessionManager.takeTouches());
+        }
+        deliver(peer, ping);
+        context.digests.check();
+        monitor.members.pinged();
+    }
+
+    /** The learner starts serving with this acknowledgment, so its digest and its health are checked now. */
+    private void receivedNewLeaderAck(long peer, PeerMessage.Ack ack) {
+        deliver(peer, ack);
+        context.digests.ask();
+        checkMembers();
+    }
+
+    /** Passes a client's sync to ZAB, unless it must queue behind the learner's other requests. */
+    private void receivedSync(long peer, PeerMessage.Request sync) {
+        if (context.isLeading()) {
+            context.zabConfig.leaderPolicy().onForwardedRequest(() -> service.sessionManager.touch(sync.sessionId()));
+        }
+        if (service.proposer.mustWait(peer, sync)) {
+            service.proposer.request(peer, sync);
+            takeResultsAndResume();
+        } else {
+            deliver(peer, sync);
         }
     }
 
@@ -455,19 +477,13 @@ public final class Server implements PeerListener {
         if (message != null && zab.received(peer, side) && context.isServing()) {
             if (message instanceof SideMessage.Digests digests) {
                 context.digests.received(peer, digests);
-            } else if (message instanceof SideMessage.Health report) {
-                monitor.received(peer, report);
-            } else if (message instanceof SideMessage.AdminCall call) {
-                context.out.report(events -> events.adminCall(peer, call));
-            } else if (message instanceof SideMessage.AdminReply reply) {
-                context.out.report(events -> events.adminReply(peer, reply));
             } else {
-                trends.received(peer, message);
+                monitor.received(peer, message);
             }
         }
         takeResultsAndResume();
         if (message instanceof SideMessage.Health) {
-            monitor.check();
+            checkMembers();
         }
     }
 
@@ -501,21 +517,9 @@ public final class Server implements PeerListener {
         takeResults();
     }
 
-    /**
-     * Records a voter's ACK latency. This is only a metric; the ZAB state machine decides when a quorum has
-     * acknowledged.
-     */
-    private void measureAck(long member, long zxid) {
-        if (context.mode == Mode.LEADER
-                && QuorumVerifier.of(zab.ensembleConfig()).weight(member) > 0) {
-            context.memberCounters.acknowledged(member, zxid, context.nowNanos);
-        }
-    }
-
     /** Drops the snapshot and the waiting requests of a learner whose connection has closed. */
     private void forget(long learner) {
         treeSender.forget(learner);
-        trends.forget(learner);
         monitor.forget(learner);
         context.digests.forget(learner);
         service.proposer.forget(learner);
@@ -531,8 +535,7 @@ public final class Server implements PeerListener {
      * @param syncMicros the 99th percentile of the recent disk syncs, or {@link SideMessage.Sample#NONE}
      */
     public void sample(long syncMicros, SideMessage.Resources resources) {
-        trends.sample(syncMicros, resources);
-        context.disks.sample(syncMicros);
+        monitor.sample(syncMicros, resources);
         service.measureLimits();
     }
 
@@ -552,7 +555,7 @@ public final class Server implements PeerListener {
      * @param rejected whether TLS files have changed in a way that the server cannot use
      */
     public void certificates(long renewalMillis, long expiryMillis, boolean rejected) {
-        monitor.certificates(renewalMillis, expiryMillis, rejected);
+        monitor.members.certificates(renewalMillis, expiryMillis, rejected);
     }
 
     /** Sends an admin command or its reply to a peer, if {@link ServerView#relaysAdminCommands} is true for it. */
@@ -630,7 +633,7 @@ public final class Server implements PeerListener {
                     end != null;
                     end = context.out.pollDisconnect()) {
                 forget(end.peer());
-                monitor.disconnected(end.peer(), end.reason());
+                monitor.members.disconnected(end.peer(), end.reason());
             }
             if (awaitsTree()) {
                 service.snapshots.replacingTree();
@@ -693,15 +696,14 @@ public final class Server implements PeerListener {
     private void changeRole(RoleChange next) {
         boolean looking = next.role() == PeerState.LOOKING;
         context.role = next;
-        context.memberCounters.role(next, context.nowNanos);
+        context.contact.roleChanged();
         monitor.roleChanged(next);
-        trends.roleChanged(next);
         if (next.phase() != ZabPhase.BROADCAST) {
             context.digests.clear();
         }
-        if (context.mode != Mode.NOT_SERVING) {
+        if (context.mode != ServerMode.NOT_SERVING) {
             boolean moved = context.isServing() && next.reason() == TransitionReason.LEADER_MOVED && !looking;
-            context.mode = Mode.NOT_SERVING;
+            context.mode = ServerMode.NOT_SERVING;
             context.movingUntilNanos = moved ? context.nowNanos + MOVE_NANOS_MAX : NEVER;
             treeSender.forgetAll();
             service.end();
@@ -717,14 +719,14 @@ public final class Server implements PeerListener {
 
     private void beginService() {
         context.mode = switch (context.role.role()) {
-            case LEADING -> context.isStandalone() ? Mode.STANDALONE : Mode.LEADER;
-            case FOLLOWING -> Mode.FOLLOWER;
-            case OBSERVING -> Mode.OBSERVER;
+            case LEADING -> context.isStandalone() ? ServerMode.STANDALONE : ServerMode.LEADER;
+            case FOLLOWING -> ServerMode.FOLLOWER;
+            case OBSERVING -> ServerMode.OBSERVER;
             case LOOKING -> throw new IllegalStateException("a member must not serve without a leader");
         };
         context.movingUntilNanos = NEVER;
         service.begin();
-        if (context.mode == Mode.LEADER) {
+        if (context.mode == ServerMode.LEADER) {
             context.digests.beginLeading();
         }
         if (context.config.features().protectRoot()) {
@@ -757,14 +759,14 @@ public final class Server implements PeerListener {
             readOnlyAtNanos = context.nowNanos + context.zabConfig.tickNanos();
         } else {
             readOnlyAtNanos = NEVER;
-            context.mode = Mode.READ_ONLY;
+            context.mode = ServerMode.READ_ONLY;
             service.sessionManager.beginReadOnly();
             reportService();
         }
     }
 
     private void reportService() {
-        Mode mode = context.mode;
+        ServerMode mode = context.mode;
         long leader = context.role.leader();
         long zxid = context.tree.lastZxid();
         context.out.report(events -> events.serving(mode, leader, zxid));

@@ -2,10 +2,16 @@ package dev.baton.server.statemachine;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.health.Limit;
+import dev.baton.server.monitoring.LimitTracker;
+import dev.baton.server.monitoring.MonitoredServer;
+import dev.baton.server.monitoring.ServerCounters;
+import dev.baton.server.monitoring.ServerEvents;
+import dev.baton.server.monitoring.ServerMonitor;
 import dev.baton.server.prepare.EnsembleView;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.session.ClosedSessions;
 import dev.baton.server.session.SessionTracker;
+import dev.baton.server.stats.ServerMode;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.PeerMessage;
@@ -13,20 +19,21 @@ import dev.baton.server.zab.PersistentZabState;
 import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.server.zab.ZabMachine;
-import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.ZabStatus;
-import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.log.ZxidRanges;
+import dev.baton.server.zab.wire.SideMessage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The state that all parts of a server share. Only {@link Server} changes the time, the role and the mode. */
-final class ServerContext implements EnsembleView {
+final class ServerContext implements EnsembleView, MonitoredServer {
     final ServerConfig config;
     final ServerLimits limits;
     final ZabConfig zabConfig;
     final ZabMachine zab;
     final DigestComparison digests;
+    final QuorumContact contact;
     final DataTree tree;
     final SessionTracker<ClientConnection> sessions;
     final ClosedSessions closedSessions = new ClosedSessions(ClosedSessions.COUNT_MAX);
@@ -34,9 +41,8 @@ final class ServerContext implements EnsembleView {
     final ClientConnections connections = new ClientConnections(out);
     final RequestBacklog backlog;
     final ServerCounters counters = new ServerCounters();
-    final MemberCounters memberCounters = new MemberCounters();
-    final DiskHealth disks = new DiskHealth();
-    final LimitTracker usage = new LimitTracker(this);
+    final LimitTracker usage;
+    final ServerMonitor monitor;
 
     /** The last transaction of the ensemble that this server's data was copied from, or 0 if it is not a copy. */
     final long copiedUpTo;
@@ -58,7 +64,7 @@ final class ServerContext implements EnsembleView {
     RoleChange role = RoleChange.START;
 
     /** The mode in which this server is serving clients. */
-    ServerView.Mode mode = ServerView.Mode.NOT_SERVING;
+    ServerMode mode = ServerMode.NOT_SERVING;
 
     /**
      * The time until which new connections wait for the next leader during a leadership transfer, or
@@ -87,6 +93,11 @@ final class ServerContext implements EnsembleView {
             zab = new ZabMachine(zabConfig, state.zab(), out);
         }
         digests = new DigestComparison(this);
+        contact = new QuorumContact(this);
+        MemoryBudget memory = limits.memory();
+        usage = new LimitTracker(this, memory.max(MemoryBudget.Share.TREE), memory.sessionsMax());
+        ServerConfig.Features features = config.features();
+        monitor = new ServerMonitor(this, counters, usage, features.reconfig(), features.readOnlyMode());
     }
 
     long self() {
@@ -102,13 +113,8 @@ final class ServerContext implements EnsembleView {
         zab.send(zab.master(), message);
     }
 
-    /** Sends a message unless the peer cannot take it or is congested. Returns whether it was sent. */
-    boolean offer(long peer, SideMessage message) {
-        return zab.hasRoomForSideMessage(peer) && zab.send(peer, message.encode());
-    }
-
-    /** Returns the number of sessions that count against the limit. */
-    int sessionCount() {
+    @Override
+    public int sessionCount() {
         // Take the larger of two incomplete session counts: the tree omits local and proposed sessions, and a learner's
         // tracker omits the sessions of other members.
         return Math.max(sessions.count(), tree.sessions().size() + sessions.localCount());
@@ -117,7 +123,7 @@ final class ServerContext implements EnsembleView {
     /** Counts and reports that a limit has made the server refuse a request or close a connection. */
     void reportLimit(Limit limit, long sessionId, @Nullable ClientChannel channel, String problem) {
         usage.refused(limit);
-        out.report(events -> events.limitReached(sessionId, channel, problem));
+        out.report(events -> events.limitReached(sessionId, channel == null ? null : channel.peer(), problem));
     }
 
     long uptimeMillis() {
@@ -126,17 +132,7 @@ final class ServerContext implements EnsembleView {
 
     /** Returns whether this server serves reads and writes. */
     boolean isServing() {
-        return mode != ServerView.Mode.NOT_SERVING && mode != ServerView.Mode.READ_ONLY;
-    }
-
-    /** Returns whether this member has found its leader and is still catching up. */
-    boolean isCatchingUp() {
-        return role.phase() == ZabPhase.SYNCHRONIZATION && role.role() != PeerState.LEADING;
-    }
-
-    /** Returns whether the disk has stopped completing writes, as opposed to being slow. */
-    boolean isDiskHung() {
-        return zab.status().storageStalledNanos() >= DiskHealth.HUNG_NANOS;
+        return mode.isServing();
     }
 
     /** Returns whether serving is briefly suspended for a leadership transfer. */
@@ -146,20 +142,21 @@ final class ServerContext implements EnsembleView {
 
     /** Returns whether there is no leader, but this server still serves reads to clients that accept read-only mode. */
     boolean isReadOnly() {
-        return mode == ServerView.Mode.READ_ONLY;
+        return mode == ServerMode.READ_ONLY;
     }
 
     /** Returns whether this server prepares writes. If not, it forwards them to the leader. */
     boolean isLeading() {
-        return mode == ServerView.Mode.LEADER || mode == ServerView.Mode.STANDALONE;
+        return mode.isLeading();
     }
 
     /**
      * Returns whether this leader rejects clients because of {@code leaderServes=no}. It always accepts them if it is
      * the only member.
      */
-    boolean refusesClients() {
-        return mode == ServerView.Mode.LEADER
+    @Override
+    public boolean refusesClients() {
+        return mode == ServerMode.LEADER
                 && !config.features().leaderServes()
                 && zab.ensembleConfig().members().size() > 1;
     }
@@ -183,5 +180,77 @@ final class ServerContext implements EnsembleView {
     public boolean isQuorumSynced(QuorumVerifier next) {
         ZabStatus status = zab.status();
         return next.isQuorum(member -> member == self() || status.servesFollower(member));
+    }
+
+    // ---- for monitoring ----
+
+    @Override
+    public long nowNanos() {
+        return nowNanos;
+    }
+
+    @Override
+    public long wallMillis() {
+        return wallMillis;
+    }
+
+    @Override
+    public ZabConfig zabConfig() {
+        return zabConfig;
+    }
+
+    @Override
+    public ZabStatus zabStatus() {
+        return zab.status();
+    }
+
+    @Override
+    public ServerMode mode() {
+        return mode;
+    }
+
+    @Override
+    public long master() {
+        return contact.master();
+    }
+
+    @Override
+    public boolean isOutOfContact() {
+        return contact.isOutOfContact();
+    }
+
+    @Override
+    public boolean hasDataProblem() {
+        return digests.hasProblem();
+    }
+
+    @Override
+    public long appliedZxid() {
+        return tree.lastZxid();
+    }
+
+    @Override
+    public long treeHeapBytes() {
+        return tree.heapBytes();
+    }
+
+    @Override
+    public int connectionCount() {
+        return connections.count();
+    }
+
+    @Override
+    public boolean hasRoomForSideMessage(long peer) {
+        return zab.hasRoomForSideMessage(peer);
+    }
+
+    @Override
+    public boolean offer(long peer, SideMessage message) {
+        return hasRoomForSideMessage(peer) && zab.send(peer, message.encode());
+    }
+
+    @Override
+    public void report(Consumer<ServerEvents> event) {
+        out.report(event);
     }
 }

@@ -1,5 +1,6 @@
 package dev.baton.server.statemachine;
 
+import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.zab.Ready;
 import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.Severity;

@@ -2,6 +2,8 @@ package dev.baton.server.statemachine;
 
 import dev.baton.server.prepare.TxnPreparer;
 import dev.baton.server.session.Session;
+import dev.baton.server.stats.Counter;
+import dev.baton.server.stats.ExpiryBucket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -91,15 +93,15 @@ final class SessionExpirer {
      * Returns all sessions that this server knows, grouped by the time at which they expire if their clients stay
      * silent.
      */
-    List<ServerView.ExpiryBucket> buckets() {
+    List<ExpiryBucket> buckets() {
         TreeMap<Long, TreeSet<Long>> byDeadline = new TreeMap<>();
         for (Session<ClientConnection> session : context.sessions.all()) {
             long millis = context.wallMillis
                     + TimeUnit.NANOSECONDS.toMillis(context.sessions.deadlineNanos(session) - context.nowNanos);
             byDeadline.computeIfAbsent(millis, key -> new TreeSet<>()).add(session.id());
         }
-        List<ServerView.ExpiryBucket> buckets = new ArrayList<>(byDeadline.size());
-        byDeadline.forEach((millis, members) -> buckets.add(new ServerView.ExpiryBucket(millis, List.copyOf(members))));
+        List<ExpiryBucket> buckets = new ArrayList<>(byDeadline.size());
+        byDeadline.forEach((millis, members) -> buckets.add(new ExpiryBucket(millis, List.copyOf(members))));
         return buckets;
     }
 
@@ -121,7 +123,7 @@ final class SessionExpirer {
             forgetMoved(session);
             return;
         }
-        context.counters.expiredSessionCount++;
+        context.counters.increment(Counter.EXPIRED_SESSIONS);
         if (session.local()) {
             locals.expire(session);
             return;

@@ -4,6 +4,7 @@ import dev.baton.server.health.Limit;
 import dev.baton.server.session.Session;
 import dev.baton.server.session.SessionIds;
 import dev.baton.server.session.SessionTracker;
+import dev.baton.server.stats.Counter;
 import dev.baton.server.txn.CreateSessionTxn;
 import dev.baton.server.txn.TxnEntry;
 import dev.baton.server.txn.TxnHeader;
@@ -55,7 +56,6 @@ final class SessionManager {
     private record DelayedHandshake(ClientConnection connection, ConnectRequest request) {}
 
     private final ServerContext context;
-    private final MemberMonitor monitor;
     private final ReplyWriter replies;
     private final Proposer proposer;
 
@@ -66,8 +66,7 @@ final class SessionManager {
 
     private @Nullable SessionIds ids;
 
-    SessionManager(ServerContext context, ReplyWriter replies, Proposer proposer, MemberMonitor monitor) {
-        this.monitor = monitor;
+    SessionManager(ServerContext context, ReplyWriter replies, Proposer proposer) {
         this.context = context;
         this.replies = replies;
         this.proposer = proposer;
@@ -110,12 +109,12 @@ final class SessionManager {
     /** Handles the first frame of a connection. */
     void connect(ClientConnection connection, ConnectRequest request) {
         connection.receivedCount++;
-        context.counters.receivedCount++;
+        context.counters.packetReceived();
         if (connection.state != ClientConnection.State.OPENED) {
             context.connections.closeNow(connection, CloseReason.PROTOCOL_VIOLATION);
             return;
         }
-        context.counters.sessionRequestCount++;
+        context.counters.increment(Counter.SESSION_REQUESTS);
         connection.requestedNanos = context.nowNanos;
         if (context.isMoving()) {
             connection.state = ClientConnection.State.CONNECTING;
@@ -139,7 +138,7 @@ final class SessionManager {
 
     private void handshake(ClientConnection connection, ConnectRequest request) {
         if (!admits(request)) {
-            context.counters.notServedCount++;
+            context.counters.increment(Counter.NOT_SERVED);
             context.connections.closeNow(connection, CloseReason.NOT_SERVING);
             return;
         }
@@ -149,12 +148,7 @@ final class SessionManager {
         }
         // This member is behind what the client has already seen, so its reads would go back in time.
         if (request.lastZxidSeen() > context.tree.lastZxid()) {
-            if (context.usage.refusedAhead(request.lastZxidSeen())) {
-                String problem = "refusing a client that has seen zxid 0x" + Long.toHexString(request.lastZxidSeen())
-                        + ", while this server is at 0x" + Long.toHexString(context.tree.lastZxid())
-                        + ". If the server's data was deleted or replaced, restart the client";
-                context.out.report(events -> events.limitReached(request.sessionId(), connection.channel, problem));
-            }
+            context.usage.refusedAhead(request.sessionId(), connection.channel.peer(), request.lastZxidSeen());
             context.connections.closeNow(connection, CloseReason.ZXID_AHEAD);
             return;
         }
@@ -163,7 +157,7 @@ final class SessionManager {
         if (request.sessionId() == 0) {
             create(connection);
         } else {
-            context.counters.resumeRequestCount++;
+            context.counters.increment(Counter.RESUME_REQUESTS);
             resume(connection, request);
         }
     }
@@ -175,7 +169,7 @@ final class SessionManager {
                 ? Boolean.TRUE.equals(request.readOnly())
                 : context.isServing()
                         && (!context.isLeading() || context.takesProposals())
-                        && !monitor.isOutOfContact();
+                        && !context.contact.isOutOfContact();
     }
 
     /**
@@ -199,7 +193,7 @@ final class SessionManager {
         context.sessions.touch(session, context.nowNanos);
         attach(connection, session);
         context.counters.answered(/* update= */ true, context.nowNanos - connection.requestedNanos);
-        context.out.report(events -> events.sessionOpened(id, timeoutMillis, connection.channel));
+        context.out.report(events -> events.sessionOpened(id, timeoutMillis, connection.channel.peer()));
     }
 
     /**
@@ -239,7 +233,7 @@ final class SessionManager {
 
     /** Moves a session, if it is still alive, to the learner where its client has resumed it. */
     PeerMessage revalidate(long learner, PeerMessage.Revalidate message) {
-        context.counters.revalidationCount++;
+        context.counters.increment(Counter.REVALIDATIONS);
         Session<ClientConnection> session = context.sessions.find(message.sessionId());
         boolean valid = session != null && !session.closing() && !session.local();
         if (session != null && valid) {
@@ -500,7 +494,7 @@ final class SessionManager {
     }
 
     private void refuse(ClientConnection connection, long id, boolean known) {
-        context.out.report(events -> events.resumeRefused(id, known, connection.channel));
+        context.out.report(events -> events.resumeRefused(id, known, connection.channel.peer()));
         replies.connect(connection, ConnectResponse.expired(connection.readOnlyFlag));
         context.connections.closeAfterFlush(connection, CloseReason.RESUME_REFUSED);
     }
@@ -516,12 +510,12 @@ final class SessionManager {
         connection.followsWrites = !context.isReadOnly();
         attach(connection, session);
         int timeoutMillis = connection.timeoutMillis;
-        context.out.report(events -> events.sessionResumed(session.id(), timeoutMillis, connection.channel));
+        context.out.report(events -> events.sessionResumed(session.id(), timeoutMillis, connection.channel.peer()));
     }
 
     private void reportOpened(long id, ClientConnection connection) {
         int timeoutMillis = connection.timeoutMillis;
-        context.out.report(events -> events.sessionOpened(id, timeoutMillis, connection.channel));
+        context.out.report(events -> events.sessionOpened(id, timeoutMillis, connection.channel.peer()));
     }
 
     private void attach(ClientConnection connection, Session<ClientConnection> session) {

@@ -189,8 +189,7 @@ final class SnapshotScheduler {
     void done(long zxid, boolean ok) {
         open = false;
         if (ok) {
-            context.counters.snapshotCount++;
-            context.counters.snapshotMillis.record(TimeUnit.NANOSECONDS.toMillis(context.nowNanos - begunNanos));
+            context.counters.snapshotTaken(context.nowNanos - begunNanos);
         } else {
             retryNanos = context.nowNanos + RETRY_NANOS;
         }

@@ -5,6 +5,9 @@
  * <p>The server never blocks and never reads a clock. It implements all the protocol rules for sessions, ordering and
  * durability, and the driver implements none of them.
  *
+ * <p>This package decides. What only operators need is in {@link dev.baton.server.monitoring}, and
+ * {@link dev.baton.server.statemachine.ServerView} answers their queries.
+ *
  * <p>A write passes through four stages:
  *
  * <ol>

@@ -9,6 +9,7 @@ import dev.baton.data.ErrorCode;
 import dev.baton.data.Perms;
 import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.auth.AuthPolicy.Schemes;
+import dev.baton.server.auth.RemoteClient;
 import dev.baton.server.auth.SaslStep;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.Check;

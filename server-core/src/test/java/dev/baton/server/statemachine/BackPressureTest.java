@@ -6,6 +6,7 @@ import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Perms;
+import dev.baton.server.stats.Counter;
 import dev.baton.server.txn.CreateTxn;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;
@@ -125,7 +126,7 @@ class BackPressureTest {
             a.send(TestClient.createRequest("/a" + i, 0));
         }
         server.run(12_000);
-        assertThat(server.server.view().serverStats().counters().expiredSessionCount())
+        assertThat(server.server.view().serverStats().counters().get(Counter.EXPIRED_SESSIONS))
                 .isEqualTo(2);
     }
 
@@ -139,7 +140,7 @@ class BackPressureTest {
         writer.send(new Multi.Request(
                 List.of(new Create.Request("/a", null, acl, 0), new Create.Request("/b", null, acl, 0))));
         server.run(12_000);
-        assertThat(server.server.view().serverStats().counters().expiredSessionCount())
+        assertThat(server.server.view().serverStats().counters().get(Counter.EXPIRED_SESSIONS))
                 .isEqualTo(2);
     }
 
@@ -274,7 +275,7 @@ class BackPressureTest {
         }
         assertThat(a.closeReason()).isEqualTo(CloseReason.OUTBOUND_OVERFLOW);
         assertThat(server.server.view().serverStats().watchCount()).isZero();
-        assertThat(server.server.view().serverStats().counters().outboundOverflowCount())
+        assertThat(server.server.view().serverStats().counters().get(Counter.OUTBOUND_OVERFLOWS))
                 .isEqualTo(1);
         assertThat(b.create("/still")).isEqualTo("/still");
         assertThat(server.halt).isNull();

@@ -8,7 +8,9 @@ import dev.baton.data.CreateMode;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Perms;
 import dev.baton.server.auth.IpAddress;
+import dev.baton.server.auth.RemoteClient;
 import dev.baton.server.statemachine.MemoryBudget.Share;
+import dev.baton.server.stats.Counter;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeListener;
 import dev.baton.wire.op.Create;
@@ -74,7 +76,7 @@ class ChildListCacheTest {
     }
 
     private long hits() {
-        return server.server.view().serverStats().counters().listHitCount();
+        return server.server.view().serverStats().counters().get(Counter.LIST_HITS);
     }
 
     private long cachedBytes() {

@@ -6,6 +6,7 @@ import dev.baton.server.auth.AccessControl;
 import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.auth.Identities;
 import dev.baton.server.auth.IpAddress;
+import dev.baton.server.auth.RemoteClient;
 import dev.baton.server.op.Handlers;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.watch.WatchManager;

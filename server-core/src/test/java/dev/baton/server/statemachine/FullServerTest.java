@@ -10,6 +10,7 @@ import dev.baton.data.Perms;
 import dev.baton.server.health.Limit;
 import dev.baton.server.health.Verdict;
 import dev.baton.server.statemachine.MemoryBudget.Share;
+import dev.baton.server.stats.LimitUsage;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeListener;
@@ -207,7 +208,7 @@ class FullServerTest {
         assertThat(view.verdict().level()).isEqualTo(Verdict.Level.ERROR);
         assertThat(view.limits())
                 .filteredOn(usage -> usage.refusalCount() > 0)
-                .extracting(ServerView.LimitUsage::limit)
+                .extracting(LimitUsage::limit)
                 .containsExactly(Limit.ZNODE_MEMORY);
 
         IntStream.range(0, 15).forEach(i -> client.delete("/n" + (-1 - i)));

@@ -12,6 +12,7 @@ import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.log.LogEntry;
+import dev.baton.server.zab.wire.SideMessage;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.auth.Identities;
 import dev.baton.server.auth.IpAddress;
+import dev.baton.server.auth.RemoteClient;
 import dev.baton.server.ensemble.TestConfigs;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.data.Acl;
 import dev.baton.data.ErrorCode;
 import dev.baton.server.statemachine.MemoryBudget.Share;
+import dev.baton.server.stats.Counter;
 import dev.baton.server.txn.TxnEntry;
 import dev.baton.server.txn.TxnType;
 import dev.baton.wire.op.CreateContainer;
@@ -116,7 +117,8 @@ class ReaperTest {
                     1 + Math.max(0, server.nowNanos - start - 60_000 * TestServer.MILLI) / (100 * TestServer.MILLI);
             assertThat(server.lastAppended() - before).isLessThanOrEqualTo(inRate + 1);
         }
-        assertThat(server.server.view().serverStats().counters().reapedCount()).isEqualTo(50);
+        assertThat(server.server.view().serverStats().counters().get(Counter.REAPED_ZNODES))
+                .isEqualTo(50);
     }
 
     /**
@@ -132,7 +134,7 @@ class ReaperTest {
             client.delete("/c" + i + "/k");
         }
         run(60_000);
-        long before = server.server.view().serverStats().counters().reapedCount();
+        long before = server.server.view().serverStats().counters().get(Counter.REAPED_ZNODES);
         // Run the server's timer slightly later than each batch of deletions is due, as happens on a real server.
         for (long millis = 0; millis < 120_000; millis += 70) {
             server.advanceMillis(70);
@@ -141,11 +143,12 @@ class ReaperTest {
                 client.call(new Ping.Request());
             }
         }
-        assertThat(server.server.view().serverStats().counters().reapedCount() - before)
+        assertThat(server.server.view().serverStats().counters().get(Counter.REAPED_ZNODES) - before)
                 .as("600 a minute for two minutes")
                 .isBetween(1_190L, 1_210L);
         run(30_000);
-        assertThat(server.server.view().serverStats().counters().reapedCount()).isEqualTo(count);
+        assertThat(server.server.view().serverStats().counters().get(Counter.REAPED_ZNODES))
+                .isEqualTo(count);
     }
 
     @Test
@@ -355,7 +358,7 @@ class ReaperTest {
     }
 
     private long reaped() {
-        return server.server.view().serverStats().counters().reapedCount();
+        return server.server.view().serverStats().counters().get(Counter.REAPED_ZNODES);
     }
 
     /** Advances the time and keeps the session alive. */

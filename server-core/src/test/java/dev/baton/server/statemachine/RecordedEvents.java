@@ -1,5 +1,6 @@
 package dev.baton.server.statemachine;
 
+import dev.baton.server.monitoring.ServerEvents;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.data.ErrorCode;
 import dev.baton.server.health.Condition;
 import dev.baton.server.session.SessionPasswords;
+import dev.baton.server.stats.Counter;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeListener;
@@ -313,7 +314,7 @@ class SessionTest {
         assertThat(narrow.server.nextDeadlineNanos()).as("no busy waiting").isGreaterThan(narrow.nowNanos);
         narrow.persist();
         assertThat(narrow.server.view().serverStats().sessionCount()).isZero();
-        assertThat(narrow.server.view().serverStats().counters().expiredSessionCount())
+        assertThat(narrow.server.view().serverStats().counters().get(Counter.EXPIRED_SESSIONS))
                 .isEqualTo(20);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.Acl;
 import dev.baton.server.statemachine.MemoryBudget.Share;
+import dev.baton.server.stats.Counter;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.TreeListener;
@@ -30,10 +31,10 @@ class SnapshotTest {
         assertThat(server.snapshotOps)
                 .containsExactly(new StorageOp.SnapshotBegin(0), new StorageOp.SnapshotCommit(new DataTree().digest()));
         assertThat(server.otherOps).as("no log to roll yet").isEmpty();
-        assertThat(server.server.view().serverStats().counters().snapshotCount())
+        assertThat(server.server.view().serverStats().counters().get(Counter.SNAPSHOTS))
                 .isZero();
         server.step(s -> s.snapshotDone(0, true));
-        assertThat(server.server.view().serverStats().counters().snapshotCount())
+        assertThat(server.server.view().serverStats().counters().get(Counter.SNAPSHOTS))
                 .isOne();
     }
 
@@ -112,7 +113,7 @@ class SnapshotTest {
         untilSnapshot(server, client);
         drain(server);
         server.step(s -> s.snapshotDone(begun(server), false));
-        assertThat(server.server.view().serverStats().counters().snapshotCount())
+        assertThat(server.server.view().serverStats().counters().get(Counter.SNAPSHOTS))
                 .isZero();
         server.run(9_000);
         drain(server);

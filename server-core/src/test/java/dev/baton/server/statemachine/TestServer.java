@@ -4,6 +4,7 @@ import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.auth.AuthPolicy.SaslPolicy;
 import dev.baton.server.auth.AuthPolicy.Schemes;
 import dev.baton.server.auth.IpAddress;
+import dev.baton.server.auth.RemoteClient;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;

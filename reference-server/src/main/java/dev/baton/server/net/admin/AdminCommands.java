@@ -1,6 +1,6 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.statemachine.ServerEvents;
+import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.statemachine.ServerView;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,8 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.statemachine.OperatorTree;
+import dev.baton.server.monitoring.OperatorTree;
 import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.ServerMode;
 import dev.baton.server.zab.Wait;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
     static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
 
     boolean isServing() {
-        return view.ensemble().mode() != ServerView.Mode.NOT_SERVING;
+        return view.ensemble().mode() != ServerMode.NOT_SERVING;
     }
 
     /** @throws AdminException if the server is not serving clients */

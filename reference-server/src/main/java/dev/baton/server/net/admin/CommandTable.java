@@ -9,7 +9,7 @@ import static dev.baton.server.net.admin.AdminCommand.Access.SESSIONS;
 import static dev.baton.server.net.admin.AdminCommand.Access.ZNODES;
 
 import dev.baton.server.ensemble.EnsembleConfig;
-import dev.baton.server.statemachine.ServerView.Mode;
+import dev.baton.server.stats.ServerMode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -173,11 +173,11 @@ public final class CommandTable {
         return BY_WORD.get(firstBytes);
     }
 
-    private static JsonObject readOnlyJson(Mode mode) {
-        return new JsonObject().with("read_only", mode == Mode.READ_ONLY);
+    private static JsonObject readOnlyJson(ServerMode mode) {
+        return new JsonObject().with("read_only", mode == ServerMode.READ_ONLY);
     }
 
-    private static String readOnlyText(Mode mode) {
+    private static String readOnlyText(ServerMode mode) {
         return switch (mode) {
             case READ_ONLY -> "ro";
             case NOT_SERVING -> "null";

@@ -1,6 +1,6 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.statemachine.ServerView.ConnectionStats;
+import dev.baton.server.stats.ConnectionStats;
 import java.util.List;
 
 /** Lists client connections for {@code connections}, {@code cons}, and part of {@code stats}. */
@@ -25,14 +25,14 @@ final class ConnectionCommands {
 
     private static List<JsonObject> members(List<ConnectionStats> connections, boolean encrypted, boolean sessions) {
         return connections.stream()
-                .filter(c -> c.channel().isEncrypted() == encrypted)
+                .filter(c -> c.encrypted() == encrypted)
                 .map(c -> sessions && c.sessionId() != 0 ? withSession(c) : withoutSession(c))
                 .toList();
     }
 
     private static JsonObject withoutSession(ConnectionStats c) {
         return new JsonObject()
-                .with("remote_socket_address", c.channel().peer().toString().substring(1))
+                .with("remote_socket_address", c.client().toString().substring(1))
                 .with("interest_ops", 1)
                 .with("outstanding_requests", c.queuedCount())
                 .with("packets_received", c.receivedCount())
@@ -79,7 +79,7 @@ final class ConnectionCommands {
      * reading from the connection.
      */
     static String shortText(ConnectionStats c) {
-        return " " + c.channel().peer() + "[1](queued=" + c.queuedCount() + ",recved=" + c.receivedCount() + ",sent="
+        return " " + c.client() + "[1](queued=" + c.queuedCount() + ",recved=" + c.receivedCount() + ",sent="
                 + c.sentCount();
     }
 

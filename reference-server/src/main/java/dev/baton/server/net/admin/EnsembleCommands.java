@@ -6,9 +6,9 @@ import dev.baton.server.ensemble.EnsembleMember.Address;
 import dev.baton.server.health.Condition;
 import dev.baton.server.health.Presence;
 import dev.baton.server.statemachine.ServerView;
-import dev.baton.server.statemachine.ServerView.EnsembleStats;
-import dev.baton.server.statemachine.ServerView.MemberStatus;
-import dev.baton.server.statemachine.ServerView.Mode;
+import dev.baton.server.stats.EnsembleStats;
+import dev.baton.server.stats.MemberStatus;
+import dev.baton.server.stats.ServerMode;
 import dev.baton.server.zab.log.Zxid;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,14 +61,14 @@ final class EnsembleCommands {
     static JsonObject leader(Ensemble ensemble) {
         EnsembleMember leader = ensemble.config().members().get(ensemble.stats().leader());
         return new JsonObject()
-                .with("is_leader", ensemble.stats().mode() == Mode.LEADER)
+                .with("is_leader", ensemble.stats().mode() == ServerMode.LEADER)
                 .with("leader_id", ensemble.stats().leader())
                 .with("leader_ip", leader == null ? "" : leader.host());
     }
 
     /** Lists the observers that follow this leader. */
     static JsonObject observers(Ensemble ensemble) {
-        List<JsonObject> observers = ensemble.stats().mode() != Mode.LEADER
+        List<JsonObject> observers = ensemble.stats().mode() != ServerMode.LEADER
                 ? List.of()
                 : ensemble.others().stream()
                         .filter(other -> !other.voter() && other.presence() == Presence.SERVING)
@@ -103,7 +103,7 @@ final class EnsembleCommands {
         EnsembleMember self = ensemble.config().members().get(ensemble.self());
         return new JsonObject()
                 .with("myid", ensemble.self())
-                .with("is_leader", ensemble.stats().mode() == Mode.LEADER)
+                .with("is_leader", ensemble.stats().mode() == ServerMode.LEADER)
                 .with("quorum_address", self == null ? null : addresses(self, Address::quorumPort))
                 .with("election_address", self == null ? null : addresses(self, Address::electionPort))
                 .with("client_address", ensemble.clientAddress())
@@ -167,7 +167,7 @@ final class EnsembleCommands {
                 .with("problem", other.problem())
                 .with("last_problem", other.lastProblem())
                 .with("since_millis", other.sinceMillis());
-        return ensemble.stats().mode() == Mode.LEADER && other.lagCount() != MemberStatus.NO_LAG
+        return ensemble.stats().mode() == ServerMode.LEADER && other.lagCount() != MemberStatus.NO_LAG
                 ? json.with("lag_transactions", other.lagCount()).with("lag_millis", other.lagMillis())
                 : json;
     }

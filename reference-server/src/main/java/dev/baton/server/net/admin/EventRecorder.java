@@ -1,7 +1,7 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.monitoring.ServerEvents;
+import dev.baton.server.stats.ServerMode;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
@@ -90,20 +90,16 @@ public final class EventRecorder implements ServerEvents {
     }
 
     @Override
-    public void serving(ServerView.Mode mode, long leader, long zxid) {
+    public void serving(ServerMode mode, long leader, long zxid) {
         String text = switch (mode) {
             case LEADER -> "Serving as the leader.";
             case STANDALONE -> "Serving clients as a standalone server.";
             case READ_ONLY -> "Serving only reads, because there is no leader.";
             case FOLLOWER, OBSERVER, NOT_SERVING ->
-                "Serving clients as " + (mode == ServerView.Mode.OBSERVER ? "an observer" : "a follower")
-                        + " of member " + leader + ".";
+                "Serving clients as " + (mode == ServerMode.OBSERVER ? "an observer" : "a follower") + " of member "
+                        + leader + ".";
         };
-        record(
-                mode == ServerView.Mode.READ_ONLY ? Severity.WARNING : Severity.GOOD,
-                "serving",
-                Long.toString(leader),
-                text);
+        record(mode == ServerMode.READ_ONLY ? Severity.WARNING : Severity.GOOD, "serving", Long.toString(leader), text);
     }
 
     @Override
@@ -117,7 +113,7 @@ public final class EventRecorder implements ServerEvents {
             long member,
             String address,
             long lostMillis,
-            @Nullable Synchronisation synchronisation,
+            @Nullable Synchronization synchronization,
             @Nullable Quorum quorum) {
         record(Severity.GOOD, "member-returned", Long.toString(member), "Member " + member + " is back.");
     }

@@ -1,8 +1,9 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.statemachine.ServerEvents;
+import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.statemachine.ServerView;
-import dev.baton.server.statemachine.ServerView.Mode;
+import dev.baton.server.stats.EnsembleStats;
+import dev.baton.server.stats.ServerMode;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -37,16 +38,16 @@ public final class LeaderMoves implements ServerEvents {
      */
     static CompletableFuture<Moved> move(AdminContext context) {
         ServerView view = context.view();
-        ServerView.EnsembleStats ensemble = view.ensemble();
-        if (ensemble.mode() == Mode.STANDALONE) {
+        EnsembleStats ensemble = view.ensemble();
+        if (ensemble.mode() == ServerMode.STANDALONE) {
             throw AdminException.unavailable("This is a standalone server, not a member of an ensemble.");
         }
         Long wanted = context.memberParameter("to");
         LeaderMoves moves = context.info().leaderMoves();
-        if (ensemble.mode() == Mode.FOLLOWER || ensemble.mode() == Mode.OBSERVER) {
+        if (ensemble.mode() == ServerMode.FOLLOWER || ensemble.mode() == ServerMode.OBSERVER) {
             return moves.forward(ensemble.leader(), wanted, context.info().relay());
         }
-        if (ensemble.mode() != Mode.LEADER) {
+        if (ensemble.mode() != ServerMode.LEADER) {
             throw AdminException.unavailable("This member has no leader.");
         }
         long self = context.info().serverId();
@@ -134,9 +135,9 @@ public final class LeaderMoves implements ServerEvents {
     }
 
     @Override
-    public void serving(Mode mode, long leader, long zxid) {
+    public void serving(ServerMode mode, long leader, long zxid) {
         Move move = running;
-        if (move == null || mode == Mode.READ_ONLY) {
+        if (move == null || mode == ServerMode.READ_ONLY) {
             return;
         }
         running = null;

@@ -1,6 +1,6 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.statemachine.ServerView.LimitUsage;
+import dev.baton.server.stats.LimitUsage;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,15 +1,16 @@
 package dev.baton.server.net.admin;
 
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.statemachine.Server;
-import dev.baton.server.statemachine.ServerEvents;
 import dev.baton.server.statemachine.ServerView;
-import dev.baton.server.statemachine.SideMessage;
-import dev.baton.server.statemachine.SideMessage.AdminCall;
-import dev.baton.server.statemachine.SideMessage.AdminReply;
+import dev.baton.server.stats.ServerMode;
 import dev.baton.server.zab.TransitionReason;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
+import dev.baton.server.zab.wire.SideMessage;
+import dev.baton.server.zab.wire.SideMessage.AdminCall;
+import dev.baton.server.zab.wire.SideMessage.AdminReply;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -156,12 +157,12 @@ public final class MemberRelay implements ServerEvents {
         if (!config.members().containsKey(member)) {
             throw AdminException.badRequest("The ensemble has no member " + member + ".");
         }
-        ServerView.Mode mode = view.ensemble().mode();
-        if (mode == ServerView.Mode.NOT_SERVING || mode == ServerView.Mode.READ_ONLY) {
+        ServerMode mode = view.ensemble().mode();
+        if (!mode.isServing()) {
             throw AdminException.unavailable(
                     "Member " + self + " has no leader, so it cannot relay a command to member " + member + ".");
         }
-        if (mode == ServerView.Mode.LEADER) {
+        if (mode == ServerMode.LEADER) {
             throw AdminException.unavailable(
                     "Member " + member
                             + " is not connected to the leader, or it runs Apache ZooKeeper, which accepts no relayed commands.");

@@ -1,6 +1,6 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.Summary;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the name that Apache ZooKeeper uses, or a name that begins with {@code baton_}
  * @param label the metric's label, or null if it has none
- * @param value a string, a number, a {@link ServerView.Summary}, {@link Seconds} or a {@link Total}
+ * @param value a string, a number, a {@link Summary}, {@link Seconds} or a {@link Total}
  */
 record Metric(String name, Type type, @Nullable Label label, Object value) {
     /** The type of a metric. */
@@ -22,7 +22,7 @@ record Metric(String name, Type type, @Nullable Label label, Object value) {
     }
 
     /** A summary of durations in microseconds, which is exported to Prometheus in seconds. */
-    record Seconds(ServerView.Summary micros) {
+    record Seconds(Summary micros) {
         static final double PER_MICRO = 1e-6;
     }
 
@@ -44,11 +44,11 @@ record Metric(String name, Type type, @Nullable Label label, Object value) {
         return new Metric(name, Type.COUNTER, null, value);
     }
 
-    static Metric summary(String name, ServerView.Summary value) {
+    static Metric summary(String name, Summary value) {
         return new Metric(name, Type.SUMMARY, null, value);
     }
 
-    static Metric seconds(String name, ServerView.Summary micros) {
+    static Metric seconds(String name, Summary micros) {
         return new Metric(name, Type.SUMMARY, null, new Seconds(micros));
     }
 

@@ -3,9 +3,18 @@ package dev.baton.server.net.admin;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.baton.data.WatchEventType;
 import dev.baton.server.statemachine.ServerView;
-import dev.baton.server.statemachine.ServerView.MemberStatus;
-import dev.baton.server.statemachine.ServerView.Mode;
-import dev.baton.server.statemachine.ServerView.Summary;
+import dev.baton.server.stats.Counter;
+import dev.baton.server.stats.Counters;
+import dev.baton.server.stats.EnsembleStats;
+import dev.baton.server.stats.MemberStats;
+import dev.baton.server.stats.MemberStatus;
+import dev.baton.server.stats.MemberTimes;
+import dev.baton.server.stats.ServerMode;
+import dev.baton.server.stats.ServerStats;
+import dev.baton.server.stats.Sizes;
+import dev.baton.server.stats.StageTimes;
+import dev.baton.server.stats.Summaries;
+import dev.baton.server.stats.Summary;
 import dev.baton.server.storage.StartTimes;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -59,27 +68,27 @@ final class Monitor {
 
     static Report report(AdminContext context) {
         ServerView view = context.view();
-        ServerView.EnsembleStats ensemble = view.ensemble();
-        ServerView.ServerStats stats = view.serverStats();
+        EnsembleStats ensemble = view.ensemble();
+        ServerStats stats = view.serverStats();
         List<Metric> state = new ArrayList<>();
         state.add(Metric.text("version", context.info().version()));
         state.add(Metric.text("server_state", context.mode()));
-        if (ensemble.mode() != Mode.STANDALONE) {
+        if (ensemble.mode() != ServerMode.STANDALONE) {
             addMember(state, ensemble, view.member());
         }
-        if (ensemble.mode() == Mode.LEADER) {
+        if (ensemble.mode() == ServerMode.LEADER) {
             addLeader(state, ensemble, view.member(), stats.proposalBytes());
         } else if (view.member().syncedObserverCount() > 0) {
             state.add(Metric.gauge("synced_observers", view.member().syncedObserverCount()));
         }
         addExchange(state, view.member());
         addState(state, stats, view.globalSessionCount());
-        addRequests(state, stats, ensemble.mode() == Mode.LEADER);
+        addRequests(state, stats, ensemble.mode() == ServerMode.LEADER);
         addConnections(state, context.info().connectionTotals(), stats.counters());
         return new Report(context.isServing(), state, durations(context), own(context));
     }
 
-    private static void addMember(List<Metric> out, ServerView.EnsembleStats ensemble, ServerView.MemberStats member) {
+    private static void addMember(List<Metric> out, EnsembleStats ensemble, MemberStats member) {
         String role = switch (ensemble.mode()) {
             case LEADER -> "leading - broadcast";
             case FOLLOWER -> "following - broadcast";
@@ -93,13 +102,13 @@ final class Monitor {
     }
 
     /** Adds the election and replication metrics. Like Apache ZooKeeper, a standalone server reports them too, as 0. */
-    private static void addExchange(List<Metric> out, ServerView.MemberStats member) {
+    private static void addExchange(List<Metric> out, MemberStats member) {
         out.add(Metric.counter("looking_count", member.lookingCount()));
         out.add(Metric.counter("learner_proposal_received_count", member.proposalReceivedCount()));
         out.add(Metric.counter("learner_commit_received_count", member.commitReceivedCount()));
         out.add(Metric.counter("diff_count", member.logSyncCount()));
         out.add(Metric.counter("snap_count", member.snapshotSyncCount()));
-        ServerView.MemberTimes times = member.times();
+        MemberTimes times = member.times();
         out.add(Metric.summary("election_time", times.election()));
         out.add(Metric.summary("unavailable_time", times.unavailable()));
         out.add(Metric.summary("leader_unavailable_time", times.leaderUnavailable()));
@@ -108,11 +117,7 @@ final class Monitor {
         out.add(Metric.summary("proposal_latency", times.proposal()));
     }
 
-    private static void addLeader(
-            List<Metric> out,
-            ServerView.EnsembleStats ensemble,
-            ServerView.MemberStats member,
-            ServerView.Sizes proposals) {
+    private static void addLeader(List<Metric> out, EnsembleStats ensemble, MemberStats member, Sizes proposals) {
         out.add(Metric.gauge("learners", ensemble.followerCount() + ensemble.observerCount()));
         out.add(Metric.gauge("followers", ensemble.followerCount()));
         out.add(Metric.gauge("synced_followers", ensemble.syncedFollowerCount()));
@@ -124,7 +129,7 @@ final class Monitor {
         addSizes(out, "proposal_size", proposals);
     }
 
-    private static void addState(List<Metric> out, ServerView.ServerStats stats, int globalSessions) {
+    private static void addState(List<Metric> out, ServerStats stats, int globalSessions) {
         out.add(Metric.gauge("uptime", stats.uptimeMillis()));
         out.add(Metric.gauge("znode_count", znodeCount(stats)));
         out.add(Metric.gauge("ephemerals_count", stats.ephemeralCount()));
@@ -138,28 +143,28 @@ final class Monitor {
     }
 
     /** Returns the number of znodes as Apache ZooKeeper reports it, which counts the root twice. */
-    static int znodeCount(ServerView.ServerStats stats) {
+    static int znodeCount(ServerStats stats) {
         return stats.nodeCount() + 1;
     }
 
-    private static void addRequests(List<Metric> out, ServerView.ServerStats stats, boolean leads) {
-        ServerView.Counters counters = stats.counters();
+    private static void addRequests(List<Metric> out, ServerStats stats, boolean leads) {
+        Counters counters = stats.counters();
         out.add(Metric.gauge("avg_latency", TextFormat.mean(stats.latency().avgMillis())));
         out.add(Metric.gauge("min_latency", stats.latency().minMillis()));
         out.add(Metric.gauge("max_latency", stats.latency().maxMillis()));
         out.add(Metric.gauge("packets_sent", stats.sentCount()));
         out.add(Metric.gauge("packets_received", stats.receivedCount()));
-        out.add(Metric.counter("response_bytes", counters.replyBytes()));
+        out.add(Metric.counter("response_bytes", counters.get(Counter.REPLY_BYTES)));
         addSizes(out, "client_response_size", stats.replyBytes());
-        out.add(Metric.counter("watch_bytes", counters.watchEventBytes()));
+        out.add(Metric.counter("watch_bytes", counters.get(Counter.WATCH_EVENT_BYTES)));
         // Proposals and commits are reported only by the leader of an ensemble.
-        out.add(Metric.counter("proposal_count", leads ? counters.proposalCount() : 0));
-        out.add(Metric.counter("commit_count", leads ? counters.commitCount() : 0));
-        out.add(Metric.gauge("auth_failed_count", counters.authFailedCount()));
-        out.add(Metric.counter("ensemble_auth_success", counters.ensembleNamedCount()));
-        out.add(Metric.counter("ensemble_auth_fail", counters.ensembleRefusedCount()));
-        out.add(Metric.counter("ensemble_auth_skip", counters.ensembleUncheckedCount()));
-        out.add(Metric.counter("digest_mismatches_count", counters.digestMismatchCount()));
+        out.add(Metric.counter("proposal_count", leads ? counters.get(Counter.PROPOSALS) : 0));
+        out.add(Metric.counter("commit_count", leads ? counters.get(Counter.COMMITS) : 0));
+        out.add(Metric.gauge("auth_failed_count", counters.get(Counter.AUTH_FAILURES)));
+        out.add(Metric.counter("ensemble_auth_success", counters.get(Counter.ENSEMBLE_NAMED)));
+        out.add(Metric.counter("ensemble_auth_fail", counters.get(Counter.ENSEMBLE_REFUSED)));
+        out.add(Metric.counter("ensemble_auth_skip", counters.get(Counter.ENSEMBLE_UNCHECKED)));
+        out.add(Metric.counter("digest_mismatches_count", counters.get(Counter.DIGEST_MISMATCHES)));
         // Always 0, because the server exits after an unrecoverable error.
         out.add(Metric.counter("unrecoverable_error_count", 0));
         // Like Apache ZooKeeper by default, this server removes a closed connection's watches immediately.
@@ -168,34 +173,34 @@ final class Monitor {
         // Like Apache ZooKeeper with maxResponseCacheSize=0, this server encodes the data for each response.
         out.add(Metric.counter("response_packet_cache_hits", 0));
         out.add(Metric.counter("response_packet_cache_misses", 0));
-        out.add(Metric.counter("response_packet_get_children_cache_hits", counters.listHitCount()));
-        out.add(Metric.counter("response_packet_get_children_cache_misses", counters.listMissCount()));
+        out.add(Metric.counter("response_packet_get_children_cache_hits", counters.get(Counter.LIST_HITS)));
+        out.add(Metric.counter("response_packet_get_children_cache_misses", counters.get(Counter.LIST_MISSES)));
     }
 
-    private static void addConnections(List<Metric> out, ConnectionTotals totals, ServerView.Counters counters) {
+    private static void addConnections(List<Metric> out, ConnectionTotals totals, Counters counters) {
         out.add(Metric.counter("bytes_received_count", totals.receivedBytes()));
-        out.add(Metric.counter("connection_request_count", counters.sessionRequestCount()));
-        out.add(Metric.counter("connection_revalidate_count", counters.resumeRequestCount()));
-        out.add(Metric.counter("revalidate_count", counters.revalidationCount()));
+        out.add(Metric.counter("connection_request_count", counters.get(Counter.SESSION_REQUESTS)));
+        out.add(Metric.counter("connection_revalidate_count", counters.get(Counter.RESUME_REQUESTS)));
+        out.add(Metric.counter("revalidate_count", counters.get(Counter.REVALIDATIONS)));
         out.add(Metric.counter("connection_rejected", totals.rejectedCount()));
         out.add(Metric.counter("connection_drop_count", totals.droppedCount()));
         out.add(Metric.gauge("connection_drop_probability", 0.0));
-        out.add(Metric.counter("cnxn_closed_without_zk_server_running", counters.notServedCount()));
+        out.add(Metric.counter("cnxn_closed_without_zk_server_running", counters.get(Counter.NOT_SERVED)));
         out.add(Metric.counter("sessionless_connections_expired", totals.silentCount()));
-        out.add(Metric.counter("stale_sessions_expired", counters.expiredSessionCount()));
+        out.add(Metric.counter("stale_sessions_expired", counters.get(Counter.EXPIRED_SESSIONS)));
         out.add(Metric.gauge("outstanding_tls_handshake", totals.handshakeCount()));
         out.add(Metric.counter("tls_handshake_exceeded", totals.handshakeRefusedCount()));
         out.add(Metric.counter("unsuccessful_handshake", totals.handshakeFailedCount()));
     }
 
-    private static void addSizes(List<Metric> out, String name, ServerView.Sizes sizes) {
+    private static void addSizes(List<Metric> out, String name, Sizes sizes) {
         out.add(Metric.gauge("last_" + name, sizes.last()));
         out.add(Metric.gauge("min_" + name, sizes.min()));
         out.add(Metric.gauge("max_" + name, sizes.max()));
     }
 
     private static List<Metric> durations(AdminContext context) {
-        ServerView.Summaries summaries = context.view().summaries();
+        Summaries summaries = context.view().summaries();
         StartTimes start = context.info().startTimes();
         List<Metric> out = new ArrayList<>(List.of(
                 Metric.summary("fsynctime", context.info().logSyncTimes()),
@@ -216,9 +221,9 @@ final class Monitor {
     }
 
     private static List<Metric> own(AdminContext context) {
-        ServerView.EnsembleStats ensemble = context.view().ensemble();
+        EnsembleStats ensemble = context.view().ensemble();
         List<Metric> own = new ArrayList<>();
-        if (ensemble.mode() != Mode.LEADER && context.view().member().syncedObserverCount() == 0) {
+        if (ensemble.mode() != ServerMode.LEADER && context.view().member().syncedObserverCount() == 0) {
             own.add(Metric.gauge("synced_observers", 0));
         }
         own.add(Metric.summary("jvm_pause_time_ms", context.info().pauseTimes()));
@@ -242,7 +247,7 @@ final class Monitor {
             Boolean reachable = member.reachable();
             own.add(Metric.gauge("baton_member_reachable", reachable == null ? Double.NaN : reachable ? 1.0 : 0.0)
                     .labelled("member", id));
-            if (ensemble.mode() == Mode.LEADER) {
+            if (ensemble.mode() == ServerMode.LEADER) {
                 double lag = member.lagCount() == MemberStatus.NO_LAG ? Double.NaN : (double) member.lagCount();
                 own.add(Metric.gauge("baton_member_lag_transactions", lag).labelled("member", id));
             }
@@ -270,7 +275,7 @@ final class Monitor {
         return own;
     }
 
-    private static void addStages(List<Metric> out, ServerView.StageTimes stages) {
+    private static void addStages(List<Metric> out, StageTimes stages) {
         String name = "baton_write_stage_seconds";
         out.add(Metric.seconds(name, stages.queue()).labelled("stage", "queue"));
         out.add(Metric.seconds(name, stages.leader()).labelled("stage", "leader"));

@@ -1,6 +1,6 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.statemachine.ServerView.ZxidDigest;
+import dev.baton.server.stats.ZxidDigest;
 import dev.baton.server.txn.TxnDigest;
 import dev.baton.wire.host.LocalHost;
 import java.lang.management.ManagementFactory;

@@ -1,6 +1,6 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.statemachine.ServerView.Summary;
+import dev.baton.server.stats.Summary;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,8 +2,8 @@ package dev.baton.server.net.admin;
 
 import dev.baton.server.health.Presence;
 import dev.baton.server.statemachine.ServerView;
-import dev.baton.server.statemachine.ServerView.EnsembleStats;
-import dev.baton.server.statemachine.ServerView.MemberStatus;
+import dev.baton.server.stats.EnsembleStats;
+import dev.baton.server.stats.MemberStatus;
 import dev.baton.server.zab.Wait;
 import java.util.List;
 import java.util.Locale;

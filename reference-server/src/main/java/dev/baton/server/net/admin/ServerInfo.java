@@ -1,8 +1,8 @@
 package dev.baton.server.net.admin;
 
+import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.statemachine.Server;
-import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.Summary;
 import dev.baton.server.storage.StartTimes;
 import java.util.List;
 import java.util.Map;
@@ -47,13 +47,13 @@ public interface ServerInfo {
     ConnectionTotals connectionTotals();
 
     /** Returns the fsync latencies of the transaction log. */
-    ServerView.Summary logSyncTimes();
+    Summary logSyncTimes();
 
     /** Returns how long the server took to load its data at startup. */
     StartTimes startTimes();
 
     /** Returns the scheduling delays in this process, as a measure of JVM and machine pauses. */
-    ServerView.Summary pauseTimes();
+    Summary pauseTimes();
 
     /** Resets {@link #logSyncTimes()}. */
     void resetLogSyncTimes();

@@ -1,9 +1,10 @@
 package dev.baton.server.net.admin;
 
 import dev.baton.server.statemachine.ServerView;
-import dev.baton.server.statemachine.ServerView.ConnectionStats;
-import dev.baton.server.statemachine.ServerView.ExpiryBucket;
-import dev.baton.server.statemachine.ServerView.SessionEphemerals;
+import dev.baton.server.stats.ConnectionStats;
+import dev.baton.server.stats.ExpiryBucket;
+import dev.baton.server.stats.ServerStats;
+import dev.baton.server.stats.SessionEphemerals;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -34,7 +35,7 @@ final class SessionCommands {
 
     static Dump dump(AdminContext context) {
         ServerView view = context.view();
-        ServerView.ServerStats stats = view.serverStats();
+        ServerStats stats = view.serverStats();
         int sessions = Math.max(stats.sessionCount(), view.globalSessionCount() + stats.localSessionCount());
         context.requireFew(sessions + stats.ephemeralCount(), "sessions and ephemeral znodes");
         AdminContext.requireSmall(view.ephemeralPathBytes(), "paths of the ephemeral znodes");
@@ -104,7 +105,7 @@ final class SessionCommands {
                 ConnectionStats connection = bySession.get(id);
                 if (connection != null) {
                     out.append("\tip: ")
-                            .append(connection.channel().peer())
+                            .append(connection.client())
                             .append(" sessionId: ")
                             .append(TextFormat.hex(id))
                             .append('\n');
@@ -144,7 +145,7 @@ final class SessionCommands {
         JsonObject session = new JsonObject().with("session_id", TextFormat.hex(id));
         return connection == null
                 ? session.with("client", null)
-                : session.with("client", connection.channel().peer().toString().substring(1))
+                : session.with("client", connection.client().toString().substring(1))
                         .with("established", connection.establishedMillis())
                         .with("session_timeout", connection.timeoutMillis())
                         .with("last_operation", connection.lastOperation())

@@ -1,7 +1,8 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.monitoring.ServerEvents;
+import dev.baton.server.stats.EnsembleStats;
+import dev.baton.server.stats.ServerMode;
 import dev.baton.server.zab.TransitionReason;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
@@ -22,10 +23,10 @@ public final class SessionEnds implements ServerEvents {
     static CompletableFuture<JsonObject> expire(AdminContext context) {
         context.requireServing();
         long id = sessionId(context.parameter("id"));
-        ServerView.EnsembleStats ensemble = context.view().ensemble();
-        boolean leads = ensemble.mode() == ServerView.Mode.LEADER || ensemble.mode() == ServerView.Mode.STANDALONE;
+        EnsembleStats ensemble = context.view().ensemble();
+        boolean leads = ensemble.mode() == ServerMode.LEADER || ensemble.mode() == ServerMode.STANDALONE;
         if (!leads && !context.view().isLocalSession(id)) {
-            if (ensemble.mode() == ServerView.Mode.READ_ONLY) {
+            if (ensemble.mode() == ServerMode.READ_ONLY) {
                 throw AdminException.unavailable("This member has no leader.");
             }
             return context.info()
@@ -79,7 +80,7 @@ public final class SessionEnds implements ServerEvents {
 
     /** Fails the pending requests after a standalone server has restored a snapshot. */
     @Override
-    public void serving(ServerView.Mode mode, long leader, long zxid) {
+    public void serving(ServerMode mode, long leader, long zxid) {
         interrupt();
     }
 

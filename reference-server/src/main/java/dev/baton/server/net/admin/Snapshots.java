@@ -1,9 +1,9 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.statemachine.OperatorTree;
+import dev.baton.server.monitoring.OperatorTree;
+import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.statemachine.Server;
-import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerView.Mode;
+import dev.baton.server.stats.ServerMode;
 import dev.baton.server.storage.SnapshotReceiver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -186,7 +186,7 @@ public final class Snapshots implements ServerEvents {
         if (!settings.restoreEnabled()) {
             throw AdminException.unavailable("This command is disabled (admin.restore.enabled).");
         }
-        if (context.view().ensemble().mode() != Mode.STANDALONE) {
+        if (context.view().ensemble().mode() != ServerMode.STANDALONE) {
             throw AdminException.unavailable(
                     "Only a standalone server can restore a snapshot, because the members of an ensemble"
                             + " would end up with different data. Restore a standalone server, and then grow it into"
@@ -256,7 +256,7 @@ public final class Snapshots implements ServerEvents {
     }
 
     @Override
-    public void serving(Mode mode, long leader, long zxid) {
+    public void serving(ServerMode mode, long leader, long zxid) {
         CompletableFuture<Long> ended = restoring;
         restoring = null;
         if (ended != null) {

@@ -1,9 +1,10 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.statemachine.ServerView.ConnectionStats;
-import dev.baton.server.statemachine.ServerView.Mode;
-import dev.baton.server.statemachine.ServerView.ServerStats;
-import dev.baton.server.statemachine.ServerView.Sizes;
+import dev.baton.server.stats.ConnectionStats;
+import dev.baton.server.stats.Counter;
+import dev.baton.server.stats.ServerMode;
+import dev.baton.server.stats.ServerStats;
+import dev.baton.server.stats.Sizes;
 import java.util.List;
 
 /** The {@code server_stats} and {@code stats} commands, which report the server's summary statistics. */
@@ -41,7 +42,7 @@ final class StatsCommands {
         return new Report(
                 context.info().version(),
                 context.mode(),
-                context.view().ensemble().mode() == Mode.LEADER,
+                context.view().ensemble().mode() == ServerMode.LEADER,
                 context.view().serverStats(),
                 context.info().events().slowSyncCount(),
                 context.files(),
@@ -86,7 +87,7 @@ final class StatsCommands {
                 .with("log_dir_size", report.files().logDirBytes())
                 .with("last_processed_zxid", stats.lastZxid())
                 .with("num_alive_client_connections", stats.connectionCount())
-                .with("auth_failed_count", stats.counters().authFailedCount());
+                .with("auth_failed_count", stats.counters().get(Counter.AUTH_FAILURES));
     }
 
     private static JsonObject sizes(Sizes sizes) {

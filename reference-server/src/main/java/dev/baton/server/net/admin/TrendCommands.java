@@ -1,8 +1,8 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.statemachine.SideMessage.Sample;
-import dev.baton.server.statemachine.SideMessage.StateChange;
-import dev.baton.server.statemachine.Trends;
+import dev.baton.server.monitoring.Trends;
+import dev.baton.server.zab.wire.SideMessage.Sample;
+import dev.baton.server.zab.wire.SideMessage.StateChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

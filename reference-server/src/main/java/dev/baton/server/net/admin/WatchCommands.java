@@ -1,8 +1,8 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.statemachine.ServerView.PathWatchers;
-import dev.baton.server.statemachine.ServerView.SessionWatches;
-import dev.baton.server.statemachine.ServerView.WatchSummary;
+import dev.baton.server.stats.PathWatchers;
+import dev.baton.server.stats.SessionWatches;
+import dev.baton.server.stats.WatchSummary;
 import java.util.List;
 
 /** The {@code watch_summary}, {@code watches} and {@code watches_by_path} commands, which list watches. */

@@ -1,8 +1,8 @@
 package dev.baton.server.net.client;
 
+import dev.baton.server.auth.RemoteClient;
 import dev.baton.server.driver.LoopClientChannel;
 import dev.baton.server.statemachine.CloseReason;
-import dev.baton.server.statemachine.RemoteClient;
 import dev.baton.wire.io.WireWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -12,7 +12,7 @@ import dev.baton.server.net.tls.IdentityRule;
 import dev.baton.server.net.tls.TlsDetector;
 import dev.baton.server.net.tls.TlsHandshakeLimiter;
 import dev.baton.server.net.tls.TlsMaterial;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.Summary;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -285,7 +285,7 @@ public final class AdminHttpServer implements AutoCloseable {
     }
 
     /** Returns a summary of the process's pause times in milliseconds. Any thread can call this method. */
-    public ServerView.Summary pauses() {
+    public Summary pauses() {
         return pauses.pauses();
     }
 

@@ -1,7 +1,7 @@
 package dev.baton.server.net.http;
 
-import dev.baton.server.statemachine.DurationSummary;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.monitoring.DurationSummary;
+import dev.baton.server.stats.Summary;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -34,7 +34,7 @@ final class PauseMeter {
     }
 
     /** Returns a summary of the pause times since startup, in milliseconds. Any thread can call this method. */
-    ServerView.Summary pauses() {
+    Summary pauses() {
         synchronized (pauses) {
             return pauses.view();
         }

@@ -3,7 +3,7 @@ package dev.baton.cli.ensemble;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.Problem;
-import dev.baton.server.statemachine.ServerView.Mode;
+import dev.baton.server.stats.ServerMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -116,8 +116,8 @@ public final class EnsembleProbe {
      */
     private static boolean covers(EnsembleState view, List<MemberState> given, ServerQueries queries)
             throws InterruptedException {
-        List<Mode> modes = new ArrayList<>(modesOf(view.members()));
-        for (Mode mode : modesOf(given)) {
+        List<ServerMode> modes = new ArrayList<>(modesOf(view.members()));
+        for (ServerMode mode : modesOf(given)) {
             if (!modes.remove(mode)) {
                 return false;
             }
@@ -129,7 +129,7 @@ public final class EnsembleProbe {
         return queries.srvr(missing).stream().noneMatch(MemberState::isAnswering);
     }
 
-    private static List<Mode> modesOf(List<MemberState> states) {
+    private static List<ServerMode> modesOf(List<MemberState> states) {
         return states.stream()
                 .flatMap(state -> Stream.ofNullable(state.srvr()))
                 .map(Srvr::mode)

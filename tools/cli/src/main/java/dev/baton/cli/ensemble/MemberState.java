@@ -4,7 +4,7 @@ import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.Problem;
 import dev.baton.server.health.Condition;
-import dev.baton.server.statemachine.ServerView.Mode;
+import dev.baton.server.stats.ServerMode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ public record MemberState(
     static MemberState of(ServerAddress server, String response, boolean isRelayed) {
         Srvr srvr = Srvr.parse(response);
         // A server without a role sends the reason instead of its statistics.
-        Problem problem = srvr == null || srvr.mode() == Mode.NOT_SERVING ? Problem.of(response.strip()) : null;
+        Problem problem = srvr == null || srvr.mode() == ServerMode.NOT_SERVING ? Problem.of(response.strip()) : null;
         return new MemberState(server, null, srvr, problem, Map.of(), null, isRelayed);
     }
 
@@ -95,14 +95,14 @@ public record MemberState(
 
     /** Returns the name of the member's role, such as {@code follower}, or null if it has none or did not respond. */
     public @Nullable String role() {
-        return srvr == null || is(Mode.NOT_SERVING) ? null : srvr.mode().label();
+        return srvr == null || is(ServerMode.NOT_SERVING) ? null : srvr.mode().label();
     }
 
     boolean hasModeOf(MemberState other) {
         return srvr != null && other.is(srvr.mode());
     }
 
-    private boolean is(Mode mode) {
+    private boolean is(ServerMode mode) {
         return srvr != null && srvr.mode() == mode;
     }
 
@@ -118,7 +118,7 @@ public record MemberState(
 
     /** Returns whether the member has no quorum. It may still be serving reads. */
     public boolean isWithoutQuorum() {
-        return isReadOnly() || is(Mode.NOT_SERVING);
+        return isReadOnly() || is(ServerMode.NOT_SERVING);
     }
 
     /** Returns {@link Srvr#waiting}, or null if the member is not deliberately waiting. */
@@ -153,7 +153,7 @@ public record MemberState(
 
     /** Returns whether the member has no quorum, but answers reads. */
     public boolean isReadOnly() {
-        return is(Mode.READ_ONLY);
+        return is(ServerMode.READ_ONLY);
     }
 
     /** Returns why a member is not serving clients, as a clause for use in a sentence. */
@@ -176,11 +176,11 @@ public record MemberState(
     }
 
     public boolean isLeader() {
-        return is(Mode.LEADER);
+        return is(ServerMode.LEADER);
     }
 
     boolean isObserver() {
-        return is(Mode.OBSERVER);
+        return is(ServerMode.OBSERVER);
     }
 
     /** Returns the leader, or a standalone server if there is no leader. */
@@ -193,7 +193,7 @@ public record MemberState(
 
     /** Returns whether the server is running in standalone mode. */
     public boolean isStandalone() {
-        return is(Mode.STANDALONE);
+        return is(ServerMode.STANDALONE);
     }
 
     /**

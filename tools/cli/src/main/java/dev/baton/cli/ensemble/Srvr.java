@@ -1,7 +1,7 @@
 package dev.baton.cli.ensemble;
 
 import dev.baton.server.health.Condition;
-import dev.baton.server.statemachine.ServerView.Mode;
+import dev.baton.server.stats.ServerMode;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param networkProblem the server's failing connections to others, as a clause to follow its address
  */
 public record Srvr(
-        Mode mode,
+        ServerMode mode,
         @Nullable Version version,
         long zxid,
         @Nullable Long connections,
@@ -34,7 +34,7 @@ public record Srvr(
         @Nullable String dataProblem,
         @Nullable String networkProblem) {
     /** What is known about a member that cannot be asked yet, because its leader is still sending it data. */
-    static final Srvr CATCHING_UP = new Srvr(Mode.NOT_SERVING, null, -1, null, Set.of(), true, null, null, null);
+    static final Srvr CATCHING_UP = new Srvr(ServerMode.NOT_SERVING, null, -1, null, Set.of(), true, null, null, null);
 
     private static final String BATON = "-baton-";
 
@@ -61,10 +61,10 @@ public record Srvr(
                 .map(line -> line.split(": ", 2))
                 .filter(pair -> pair.length == 2)
                 .forEach(pair -> lines.put(pair[0], pair[1]));
-        Mode mode = Arrays.stream(Mode.values())
+        ServerMode mode = Arrays.stream(ServerMode.values())
                 .filter(one -> one.label().equals(lines.get("Mode")))
                 .findFirst()
-                .orElse(text.contains("not currently serving") ? Mode.NOT_SERVING : null);
+                .orElse(text.contains("not currently serving") ? ServerMode.NOT_SERVING : null);
         if (mode == null) {
             return null;
         }

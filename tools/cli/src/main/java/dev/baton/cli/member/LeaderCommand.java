@@ -9,7 +9,7 @@ import dev.baton.cli.ensemble.Srvr;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.FourLetterWord;
 import dev.baton.cli.net.Problem;
-import dev.baton.server.statemachine.ServerView.Mode;
+import dev.baton.server.stats.ServerMode;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -100,7 +100,7 @@ public final class LeaderCommand implements Callable<Integer> {
         try {
             Srvr srvr = Srvr.parse(FourLetterWord.ask(
                     server, "srvr", baton.tls(), (int) baton.timeout(WAIT).toMillis()));
-            return srvr != null && srvr.mode() == Mode.LEADER;
+            return srvr != null && srvr.mode() == ServerMode.LEADER;
         } catch (ConnectException e) {
             return false;
         } catch (IOException e) {

@@ -68,6 +68,7 @@ class ArchitectureTest {
                 rule("packagesFormNoCycles", Rules::packagesFormNoCycles, "fixture.client"),
                 rule("zabDoesNotKnowTheTree", Rules::zabDoesNotKnowTheTree, "ZabThatKnowsTheTree"),
                 rule("treeDoesNotKnowZab", Rules::treeDoesNotKnowZab, "TreeThatKnowsFiles"),
+                rule("monitoringDecidesNothing", Rules::monitoringDecidesNothing, "ServerThatAsksMonitoring"),
                 rule("onlyConfigurationReadsTheEnvironment", Rules::onlyConfigurationReadsTheEnvironment, "Impure"),
                 rule("onlyMainExits", Rules::onlyMainExits, "Impure"),
                 rule("nothingUsesTheDefaultLocale", Rules::nothingUsesTheDefaultLocale, "Impure"),

@@ -17,6 +17,8 @@ record PackageMap(String root) {
             "zab",
             "quorum",
             "health",
+            "monitoring",
+            "stats",
             "ensemble",
             "op",
             "prepare",

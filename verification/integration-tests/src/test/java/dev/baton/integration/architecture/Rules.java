@@ -10,6 +10,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
@@ -350,6 +351,25 @@ final class Rules {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(packages.all(List.of("server.zab..")))
+                .allowEmptyShould(true);
+    }
+
+    /** Rule 6: apart from the view for operators, the state machine asks monitoring for nothing but its next deadline. */
+    static ArchRule monitoringDecidesNothing(PackageMap packages) {
+        DescribedPredicate<JavaClass> monitoring = resideInAnyPackage(packages.all(List.of("server.monitoring")));
+        return noClasses()
+                .that()
+                .resideInAnyPackage(packages.all(List.of("server.statemachine")))
+                .and()
+                .doNotHaveSimpleName("ServerView")
+                .should()
+                .accessTargetWhere(describe(
+                        "it is a query of monitoring",
+                        access -> monitoring.test(access.getTargetOwner())
+                                && access.getTarget() instanceof AccessTarget.CodeUnitAccessTarget method
+                                && !method.getRawReturnType().isEquivalentTo(void.class)
+                                // The second one only formats text for an event.
+                                && !Set.of("nextDeadlineNanos", "shortened").contains(method.getName())))
                 .allowEmptyShould(true);
     }
 

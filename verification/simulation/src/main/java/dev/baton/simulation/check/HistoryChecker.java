@@ -2,7 +2,7 @@ package dev.baton.simulation.check;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.QuorumVerifier;
-import dev.baton.server.statemachine.ServerView.ZxidDigest;
+import dev.baton.server.stats.ZxidDigest;
 import dev.baton.server.tree.ApplyResult;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.txn.CloseSessionTxn;

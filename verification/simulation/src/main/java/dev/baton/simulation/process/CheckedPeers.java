@@ -1,7 +1,8 @@
 package dev.baton.simulation.process;
 
 import dev.baton.server.driver.PeerConnections;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.ServerMode;
+import dev.baton.server.stats.ServerStats;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.zab.EnsembleConfigChange;
 import dev.baton.server.zab.PeerCommand;
@@ -104,7 +105,7 @@ final class CheckedPeers implements PeerConnections {
                 .mapToLong(LogEntry::sizeBytes)
                 .sum();
         long snapshotBytes = snapshotBytes();
-        if (server.stats().mode() == ServerView.Mode.NOT_SERVING) {
+        if (server.stats().mode() == ServerMode.NOT_SERVING) {
             // Also allow for the snapshot size at the time of LEADERINFO, because the tree may have shrunk since the
             // leader chose this DIFF. That happens if a new leader applies uncommitted deletions early in order to send
             // a snapshot to another learner.
@@ -125,7 +126,7 @@ final class CheckedPeers implements PeerConnections {
      * event loop turn after the leader chose a DIFF.
      */
     private long snapshotBytes() {
-        ServerView.ServerStats tree = server.view().serverStats();
+        ServerStats tree = server.view().serverStats();
         return tree.approximateDataBytes() + 100L * tree.nodeCount() + 1_000;
     }
 
@@ -143,7 +144,7 @@ final class CheckedPeers implements PeerConnections {
             }
             case NEW_LEADER -> truncated = false;
             case UP_TO_DATE -> {
-                if (server.stats().mode() == ServerView.Mode.FOLLOWER) {
+                if (server.stats().mode() == ServerMode.FOLLOWER) {
                     server.reached(CoveragePoint.OBSERVER_SERVED_BY_FOLLOWER);
                 }
             }

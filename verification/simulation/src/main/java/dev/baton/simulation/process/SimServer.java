@@ -4,12 +4,15 @@ import dev.baton.server.driver.Halt;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.file.FileStorageOptions;
 import dev.baton.server.file.NewHistory;
+import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.statemachine.ClientClose;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
-import dev.baton.server.statemachine.ServerEvents;
 import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.EnsembleStats;
+import dev.baton.server.stats.ServerMode;
+import dev.baton.server.stats.ZxidDigest;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
 import dev.baton.server.tree.DataTree;
@@ -96,7 +99,7 @@ public final class SimServer implements SocketOwner {
     private boolean sendsSlowly;
     private long timerArmed;
     private long shownZxid;
-    private ServerView.Mode mode = ServerView.Mode.NOT_SERVING;
+    private ServerMode mode = ServerMode.NOT_SERVING;
     private int actionsUntilCrash = -1;
     private ServerEvents listener = new ServerEvents() {};
     private Runnable afterHalt = () -> {};
@@ -165,7 +168,7 @@ public final class SimServer implements SocketOwner {
         return running().driver.view();
     }
 
-    public ServerView.EnsembleStats stats() {
+    public EnsembleStats stats() {
         return view().ensemble();
     }
 
@@ -174,12 +177,12 @@ public final class SimServer implements SocketOwner {
         return up && role.phase() == ZabPhase.BROADCAST && modeServes(mode);
     }
 
-    private static boolean modeServes(ServerView.Mode mode) {
-        return mode != ServerView.Mode.NOT_SERVING && mode != ServerView.Mode.READ_ONLY;
+    private static boolean modeServes(ServerMode mode) {
+        return mode != ServerMode.NOT_SERVING && mode != ServerMode.READ_ONLY;
     }
 
     public boolean isReadOnly() {
-        return up && mode == ServerView.Mode.READ_ONLY;
+        return up && mode == ServerMode.READ_ONLY;
     }
 
     public boolean isLeader() {
@@ -254,7 +257,7 @@ public final class SimServer implements SocketOwner {
         shownZxid = -1;
         ensemble = config.ensemble();
         role = config.ensemble() == null ? ALONE : NO_ROLE;
-        mode = ServerView.Mode.NOT_SERVING;
+        mode = ServerMode.NOT_SERVING;
         announced.clear();
         ServerProcess started = new ServerProcess(
                 this, config, clock, cluster.network(), context.chance("sockets " + number + " " + incarnation));
@@ -574,7 +577,7 @@ public final class SimServer implements SocketOwner {
     }
 
     private void recordCommits(boolean leads) {
-        ServerView.EnsembleStats stats = stats();
+        EnsembleStats stats = stats();
         mode = stats.mode();
         cluster.historyChecker().onCommitted(number, leads, stats.committedZxid(), stored);
     }
@@ -789,7 +792,7 @@ public final class SimServer implements SocketOwner {
             shownZxid = -1;
             return;
         }
-        ServerView.ZxidDigest shown = view().digest();
+        ZxidDigest shown = view().digest();
         if (shown.zxid() != shownZxid) {
             shownZxid = shown.zxid();
             cluster.historyChecker().onServing(number, shown);

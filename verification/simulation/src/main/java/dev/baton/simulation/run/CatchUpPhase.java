@@ -3,11 +3,12 @@ package dev.baton.simulation.run;
 import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.data.Acl;
 import dev.baton.data.CreateMode;
+import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.statemachine.Server;
-import dev.baton.server.statemachine.ServerEvents;
 import dev.baton.server.statemachine.ServerLimits;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.ServerMode;
+import dev.baton.server.stats.ZxidDigest;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
 import dev.baton.server.zab.Severity;
@@ -301,8 +302,8 @@ final class CatchUpPhase {
         boolean[] led = {false};
         victim.listen(new ServerEvents() {
             @Override
-            public void serving(ServerView.Mode mode, long leader, long zxid) {
-                led[0] |= mode == ServerView.Mode.LEADER;
+            public void serving(ServerMode mode, long leader, long zxid) {
+                led[0] |= mode == ServerMode.LEADER;
             }
         });
         restarted.forEach(SimServer::start);
@@ -368,8 +369,7 @@ final class CatchUpPhase {
     }
 
     private boolean runningMembersAreRight() {
-        ServerView.ZxidDigest right =
-                new ServerView.ZxidDigest(history.lastZxid(), history.tree().digest());
+        ZxidDigest right = new ZxidDigest(history.lastZxid(), history.tree().digest());
         return members.stream()
                 .filter(SimServer::isUp)
                 .allMatch(member -> member.isServing() && member.view().digest().equals(right));

@@ -2,10 +2,10 @@ package dev.baton.simulation.run;
 
 import dev.baton.client.event.ConnectionState;
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.ServerConfig;
-import dev.baton.server.statemachine.ServerEvents;
 import dev.baton.server.zab.Severity;
 import dev.baton.server.zab.TransitionReason;
 import dev.baton.server.zab.Wait;

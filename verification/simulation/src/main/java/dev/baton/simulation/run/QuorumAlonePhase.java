@@ -2,7 +2,8 @@ package dev.baton.simulation.run;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.QuorumVerifier;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.EnsembleStats;
+import dev.baton.server.stats.MemberStatus;
 import dev.baton.server.zab.Wait;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.identity.HistoryEnd;
@@ -344,7 +345,7 @@ final class QuorumAlonePhase {
         if (!member.isUp() || member.isServing()) {
             return false;
         }
-        ServerView.EnsembleStats stats = member.stats();
+        EnsembleStats stats = member.stats();
         boolean synchronizes = stats.leader() == member.address() && stats.phase() == ZabPhase.SYNCHRONIZATION;
         return (synchronizes ? awaitedBy(member) : Stream.of(stats.leader()))
                 .map(peer -> fates.get(peer.intValue()))
@@ -377,7 +378,7 @@ final class QuorumAlonePhase {
                 wait == null ? Stream.empty() : wait.members().stream(),
                 member.view().members().stream()
                         .filter(other -> String.valueOf(other.problem()).contains("quorum port"))
-                        .map(ServerView.MemberStatus::id));
+                        .map(MemberStatus::id));
     }
 
     private boolean hasLostData(SimServer member) {

@@ -3,7 +3,8 @@ package dev.baton.simulation.run;
 import dev.baton.client.session.HostPort;
 import dev.baton.client.session.Receipts;
 import dev.baton.server.quorum.QuorumVerifier;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.ServerStats;
+import dev.baton.server.stats.ZxidDigest;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.simulation.check.HistoryChecker;
 import dev.baton.simulation.client.LockProgram;
@@ -537,8 +538,8 @@ public final class Simulation implements SimCluster {
     }
 
     private boolean allEqual() {
-        ServerView.ZxidDigest wanted = new ServerView.ZxidDigest(
-                historyChecker.lastZxid(), historyChecker.tree().digest());
+        ZxidDigest wanted =
+                new ZxidDigest(historyChecker.lastZxid(), historyChecker.tree().digest());
         return allServe()
                 && members().stream().allMatch(server -> server.view().digest().equals(wanted));
     }
@@ -580,7 +581,7 @@ public final class Simulation implements SimCluster {
     }
 
     private static boolean isAtRest(SimServer server) {
-        ServerView.ServerStats stats = server.view().serverStats();
+        ServerStats stats = server.view().serverStats();
         return !server.hasOpenSnapshot()
                 && stats.connectionCount() == 0
                 && stats.sessionCount() == 0

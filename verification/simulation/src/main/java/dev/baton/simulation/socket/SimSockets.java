@@ -1,7 +1,7 @@
 package dev.baton.simulation.socket;
 
+import dev.baton.server.auth.RemoteClient;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.statemachine.RemoteClient;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.ViolationError;
 import dev.baton.simulation.net.Connection;

@@ -3,13 +3,14 @@ package dev.baton.simulation.ensemble;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.ensemble.EnsembleMember.ClientAddress;
+import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.ServerConfig;
-import dev.baton.server.statemachine.ServerEvents;
-import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.statemachine.SessionPolicy;
+import dev.baton.server.stats.ServerMode;
+import dev.baton.server.stats.ZxidDigest;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.server.zab.election.ElectionSettings;
@@ -243,7 +244,7 @@ final class Ensemble implements SimCluster {
 
     SimServer follower(int index) {
         return servers.stream()
-                .filter(m -> m.isServing() && m.stats().mode() == ServerView.Mode.FOLLOWER)
+                .filter(m -> m.isServing() && m.stats().mode() == ServerMode.FOLLOWER)
                 .skip(index)
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("too few followers: " + servers));
@@ -281,7 +282,7 @@ final class Ensemble implements SimCluster {
     void awaitEqual() {
         awaitAllServing();
         await("equal states", () -> {
-            ServerView.ZxidDigest leader = leader().view().digest();
+            ZxidDigest leader = leader().view().digest();
             return servers.stream()
                     .filter(SimServer::isUp)
                     .allMatch(m -> m.isServing() && m.view().digest().equals(leader));

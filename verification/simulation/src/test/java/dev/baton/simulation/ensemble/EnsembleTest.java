@@ -7,7 +7,9 @@ import dev.baton.data.WatchEventType;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerLimits;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.Counter;
+import dev.baton.server.stats.EnsembleStats;
+import dev.baton.server.stats.ServerMode;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.ZabConfig;
@@ -62,11 +64,8 @@ class EnsembleTest {
                         .map(server -> server.view().ensemble().mode())
                         .toList())
                 .containsExactlyInAnyOrder(
-                        ServerView.Mode.LEADER,
-                        ServerView.Mode.FOLLOWER,
-                        ServerView.Mode.FOLLOWER,
-                        ServerView.Mode.OBSERVER);
-        ServerView.EnsembleStats leader = ensemble.leader().stats();
+                        ServerMode.LEADER, ServerMode.FOLLOWER, ServerMode.FOLLOWER, ServerMode.OBSERVER);
+        EnsembleStats leader = ensemble.leader().stats();
         assertThat(leader.followerCount()).isEqualTo(2);
         assertThat(leader.syncedFollowerCount()).isEqualTo(2);
         assertThat(leader.observerCount()).isEqualTo(1);
@@ -226,7 +225,7 @@ class EnsembleTest {
         ensemble.run(400 * Ensemble.MILLI);
         ensemble.heal();
         ensemble.await("the reply", () -> sync.done);
-        assertThat(ensemble.leader().view().serverStats().counters().expiredSessionCount())
+        assertThat(ensemble.leader().view().serverStats().counters().get(Counter.EXPIRED_SESSIONS))
                 .isZero();
         assertThat(sync.ok()).isTrue();
     }
@@ -249,7 +248,7 @@ class EnsembleTest {
         for (ScriptedClient client : clients) {
             assertThat(ensemble.resume(client, target).isConnected()).isTrue();
         }
-        assertThat(ensemble.leader().view().serverStats().counters().expiredSessionCount())
+        assertThat(ensemble.leader().view().serverStats().counters().get(Counter.EXPIRED_SESSIONS))
                 .isZero();
         assertThat(ensemble.leader().view().ephemerals()).hasSize(clients.size());
     }

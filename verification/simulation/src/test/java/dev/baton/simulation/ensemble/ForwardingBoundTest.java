@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.Acl;
 import dev.baton.server.statemachine.ServerLimits;
+import dev.baton.server.stats.Counter;
 import dev.baton.simulation.process.SimServer;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.session.ConnectRequest;
@@ -28,7 +29,7 @@ class ForwardingBoundTest {
         Ensemble ensemble = Ensemble.started(3, 3, 0, config -> config.withLimits(limits));
         SimServer leader = ensemble.leader();
         SimServer follower = ensemble.follower();
-        long before = leader.view().serverStats().counters().writeCount();
+        long before = leader.view().serverStats().counters().get(Counter.WRITES);
         // Keep the leader's commits from reaching the follower.
         ensemble.network().cut(leader, follower);
         List<ScriptedClient> clients = new ArrayList<>();
@@ -37,7 +38,8 @@ class ForwardingBoundTest {
                     follower, new ConnectRequest(0, 0, Ensemble.TIMEOUT_MILLIS, 0, new byte[16], false), 0));
         }
         ensemble.run(200 * Ensemble.MILLI);
-        assertThat(leader.view().serverStats().counters().writeCount() - before).isBetween(5L, 11L);
+        assertThat(leader.view().serverStats().counters().get(Counter.WRITES) - before)
+                .isBetween(5L, 11L);
         ensemble.heal();
         ensemble.await("all sessions", () -> clients.stream().allMatch(client -> client.session != null));
     }
@@ -50,7 +52,7 @@ class ForwardingBoundTest {
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(ensemble.open(follower));
         }
-        long before = follower.view().serverStats().counters().writeCount();
+        long before = follower.view().serverStats().counters().get(Counter.WRITES);
         // Keep the leader's commits from reaching the follower.
         ensemble.network().cut(ensemble.leader(), follower);
         List<ScriptedClient.Call> calls = new ArrayList<>();
@@ -60,7 +62,7 @@ class ForwardingBoundTest {
             }
         }
         ensemble.run(200 * Ensemble.MILLI);
-        assertThat(follower.view().serverStats().counters().writeCount() - before)
+        assertThat(follower.view().serverStats().counters().get(Counter.WRITES) - before)
                 .as("forwarded writes out of " + calls.size())
                 .isBetween(40L, 50L);
         ensemble.heal();

@@ -5,7 +5,7 @@ import static dev.baton.simulation.ensemble.Ensemble.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.statemachine.ServerConfig;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.ZxidDigest;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.Wait;
 import dev.baton.server.zab.ZabConfig;
@@ -194,7 +194,7 @@ class LostDisksTest {
     void aCopyOfDamagedDataDoesNotOutvoteTheCorrectMember(boolean restarted) {
         Ensemble ensemble = Ensemble.started(13, 3, 0);
         create(ensemble, "/kept");
-        ServerView.ZxidDigest correct = ensemble.leader().view().digest();
+        ZxidDigest correct = ensemble.leader().view().digest();
         ensemble.servers().forEach(SimServer::crash);
         ensemble.servers().forEach(server -> server.expectDivergence(true));
         ensemble.member(1).damageTreeAtNextStart();

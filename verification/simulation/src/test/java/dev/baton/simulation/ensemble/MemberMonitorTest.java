@@ -3,7 +3,7 @@ package dev.baton.simulation.ensemble;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.statemachine.ServerConfig;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.ServerMode;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.process.SimServer;
 import java.util.List;
@@ -71,7 +71,7 @@ class MemberMonitorTest {
         assertThat(returned(leader, follower))
                 .singleElement()
                 .asString()
-                .contains("Synchronisation[action=DIFF", "Quorum[present=3, voters=3, spare=1]");
+                .contains("Synchronization[action=DIFF", "Quorum[present=3, voters=3, spare=1]");
         ensemble.run(120 * Ensemble.SECOND);
         assertThat(lost(leader, follower)).hasSize(1);
         assertThat(returned(leader, follower)).hasSize(1);
@@ -138,7 +138,7 @@ class MemberMonitorTest {
         first.crash();
         second.crash();
         ensemble.run(REPORT_NANOS_MAX);
-        assertThat(left.stats().mode()).isNotEqualTo(ServerView.Mode.LEADER);
+        assertThat(left.stats().mode()).isNotEqualTo(ServerMode.LEADER);
         assertThat(lost(left, first)).hasSize(1);
         assertThat(lost(left, second)).hasSize(1);
         // Check only the last event, since the leader can notice the two crashes in either order.

@@ -10,7 +10,7 @@ import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.HostileRecords;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerLimits;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.ServerMode;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.ZabConfig;
@@ -327,7 +327,7 @@ class ObserverMasterTest {
         ensemble.ok(
                 ensemble.open(ensemble.leader()),
                 new Reconfig.Request(Ensemble.entry(6, true).toString(), null, null, -1));
-        ensemble.await("the observer votes", () -> observer.stats().mode() == ServerView.Mode.FOLLOWER);
+        ensemble.await("the observer votes", () -> observer.stats().mode() == ServerMode.FOLLOWER);
         ensemble.awaitEqual();
     }
 

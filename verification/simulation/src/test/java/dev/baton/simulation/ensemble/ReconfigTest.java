@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.data.ErrorCode;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
-import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.stats.ServerMode;
 import dev.baton.simulation.process.SimServer;
 import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.GetData;
@@ -93,7 +93,7 @@ class ReconfigTest {
         for (int i = 0; i < 3; i++) {
             SimServer joiner = ensemble.join(true);
             ensemble.await("the joiner serves", joiner::isServing);
-            assertThat(joiner.stats().mode()).isEqualTo(ServerView.Mode.FOLLOWER);
+            assertThat(joiner.stats().mode()).isEqualTo(ServerMode.FOLLOWER);
         }
         GetData.Response reply = ensemble.ok(ensemble.open(ensemble.follower()), join(4, 5, 6));
         assertThat(EnsembleConfig.parse(new String(reply.data(), StandardCharsets.UTF_8))
@@ -120,7 +120,7 @@ class ReconfigTest {
         ensemble.ok(client, leave(String.valueOf(leader.address())));
         ensemble.await("another leader", () -> ensemble.servers().stream().anyMatch(m -> m.isLeader() && m != leader));
         ensemble.awaitAllServing();
-        assertThat(leader.stats().mode()).isEqualTo(ServerView.Mode.FOLLOWER);
+        assertThat(leader.stats().mode()).isEqualTo(ServerMode.FOLLOWER);
         // Three voters are left. If one of them is down, the non-voting member must not count toward the quorum in its
         // place.
         SimServer other = ensemble.servers().stream()
@@ -146,9 +146,9 @@ class ReconfigTest {
         ensemble.await(
                 "both roles",
                 () -> ensemble.member(4).isServing()
-                        && ensemble.member(4).stats().mode() != ServerView.Mode.OBSERVER
+                        && ensemble.member(4).stats().mode() != ServerMode.OBSERVER
                         && voter.isServing()
-                        && voter.stats().mode() == ServerView.Mode.OBSERVER);
+                        && voter.stats().mode() == ServerMode.OBSERVER);
         ensemble.awaitAllServing();
         ensemble.awaitEqual();
     }

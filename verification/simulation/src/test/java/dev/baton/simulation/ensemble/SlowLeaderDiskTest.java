@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.Acl;
 import dev.baton.server.statemachine.SnapshotPolicy;
+import dev.baton.server.stats.Counter;
 import dev.baton.simulation.process.SimServer;
 import dev.baton.wire.op.Create;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class SlowLeaderDiskTest {
                 Ensemble.started(5, 3, 0, config -> config.withSnapshots(new SnapshotPolicy(SNAPSHOT_EVERY, 0, 3, 0)));
         SimServer leader = ensemble.leader();
         ScriptedClient client = ensemble.open(leader);
-        long snapshotsBefore = leader.view().serverStats().counters().snapshotCount();
+        long snapshotsBefore = leader.view().serverStats().counters().get(Counter.SNAPSHOTS);
         leader.disk().slow(400 * Ensemble.MILLI);
         int aheadOfDisk = 0;
         long begun = ensemble.now();
@@ -34,6 +35,7 @@ class SlowLeaderDiskTest {
         assertThat(aheadOfDisk).isGreaterThan(WRITES / 2);
         assertThat(leader.isLeader()).isTrue();
         ensemble.run(Ensemble.SECOND);
-        assertThat(leader.view().serverStats().counters().snapshotCount()).isGreaterThan(snapshotsBefore);
+        assertThat(leader.view().serverStats().counters().get(Counter.SNAPSHOTS))
+                .isGreaterThan(snapshotsBefore);
     }
 }

@@ -8,7 +8,7 @@ import dev.baton.server.health.Verdict;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
-import dev.baton.server.statemachine.ServerView.MemberStatus;
+import dev.baton.server.stats.MemberStatus;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.ZabConfig;

@@ -1,7 +1,8 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.server.stats.Summary;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ class DurationSummaryTest {
 
     @Test
     void isEmptyAtFirstAndAfterAReset() {
-        ServerView.Summary empty = new ServerView.Summary(0, 0, 0, 0, 0, 0, 0, 0, 0);
+        Summary empty = new Summary(0, 0, 0, 0, 0, 0, 0, 0, 0);
         assertThat(durations.view()).isEqualTo(empty);
         assertThat(durations.view().avg()).isZero();
         durations.record(-1);
@@ -26,7 +27,7 @@ class DurationSummaryTest {
         for (int millis = 1; millis <= 20; millis++) {
             durations.record(millis);
         }
-        assertThat(durations.view()).isEqualTo(new ServerView.Summary(20, 210, 1, 20, 10, 18, 19, 20, 20));
+        assertThat(durations.view()).isEqualTo(new Summary(20, 210, 1, 20, 10, 18, 19, 20, 20));
         assertThat(durations.view().avg()).isEqualTo(10.5);
     }
 
@@ -36,7 +37,7 @@ class DurationSummaryTest {
         long[] all = random.longs(5_000, 0, 3_000_000).toArray();
         Arrays.stream(all).forEach(durations::record);
         Arrays.sort(all);
-        ServerView.Summary summary = durations.view();
+        Summary summary = durations.view();
         assertThat(summary.max()).isEqualTo(all[all.length - 1]);
         assertThat(summary.min()).isEqualTo(all[0]);
         assertNear(summary.p50(), all[all.length / 2 - 1]);

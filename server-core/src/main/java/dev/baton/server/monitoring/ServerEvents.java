@@ -1,10 +1,13 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.monitoring;
 
+import dev.baton.server.auth.RemoteClient;
+import dev.baton.server.stats.ServerMode;
 import dev.baton.server.zab.Severity;
 import dev.baton.server.zab.TransitionReason;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.sync.SyncPlan;
+import dev.baton.server.zab.wire.SideMessage;
 import dev.baton.wire.op.OpCode;
 import java.util.List;
 import java.util.SortedMap;
@@ -19,11 +22,19 @@ import org.jspecify.annotations.Nullable;
  * must not block and must not throw.
  */
 public interface ServerEvents {
+    /** The length at which {@link #shortened} cuts a path. */
+    int PATH_CHARS_MAX = 1_024;
+
+    /** Truncates a long path for an event, which is logged and may be kept in memory. */
+    static String shortened(String path) {
+        return path.length() <= PATH_CHARS_MAX ? path : path.substring(0, PATH_CHARS_MAX) + "...";
+    }
+
     /** A client has opened a session on this member. */
-    default void sessionOpened(long sessionId, int timeoutMillis, ClientChannel channel) {}
+    default void sessionOpened(long sessionId, int timeoutMillis, RemoteClient client) {}
 
     /** A client has resumed its session on this member. */
-    default void sessionResumed(long sessionId, int timeoutMillis, ClientChannel channel) {}
+    default void sessionResumed(long sessionId, int timeoutMillis, RemoteClient client) {}
 
     /** A local session has been upgraded to a global one. */
     default void sessionUpgraded(long sessionId, int timeoutMillis) {}
@@ -43,7 +54,7 @@ public interface ServerEvents {
      *
      * @param known whether the session exists, in which case the password was wrong
      */
-    default void resumeRefused(long sessionId, boolean known, ClientChannel channel) {}
+    default void resumeRefused(long sessionId, boolean known, RemoteClient client) {}
 
     default void snapshotBegun(long zxid) {}
 
@@ -86,7 +97,7 @@ public interface ServerEvents {
      * @param leader the leader's server ID, or negative if there is none
      * @param zxid the last transaction in the tree
      */
-    default void serving(ServerView.Mode mode, long leader, long zxid) {}
+    default void serving(ServerMode mode, long leader, long zxid) {}
 
     /**
      * An operator's request to transfer leadership away from this member has succeeded or failed. {@link #serving}
@@ -111,7 +122,7 @@ public interface ServerEvents {
      *
      * @param missingCount the number of transactions that the member was missing
      */
-    record Synchronisation(SyncPlan.Action action, long missingCount, long millis) {}
+    record Synchronization(SyncPlan.Action action, long missingCount, long millis) {}
 
     /**
      * This member has lost contact with one of its learners or with its leader.
@@ -126,14 +137,14 @@ public interface ServerEvents {
      * A lost member is available again.
      *
      * @param lostMillis the time since {@link #memberLost}
-     * @param synchronisation how it caught up, or null if it was only silent and missed nothing
+     * @param synchronization how it caught up, or null if it was only silent and missed nothing
      * @param quorum the available voters, or null if this member is not the leader
      */
     default void memberReturned(
             long member,
             String address,
             long lostMillis,
-            @Nullable Synchronisation synchronisation,
+            @Nullable Synchronization synchronization,
             @Nullable Quorum quorum) {}
 
     /** A member that is joining this leader for the first time is taking a while to synchronize. */
@@ -244,7 +255,7 @@ public interface ServerEvents {
 
     /**
      * A write from one of this member's clients has succeeded or failed. Reported only after
-     * {@link ServerOutbox#audit()}.
+     * {@code ServerOutbox.audit()}.
      */
     default void writeAudited(AuditedWrite write) {}
 
@@ -255,7 +266,7 @@ public interface ServerEvents {
      * @param scheme the scheme that failed; for a missing identity, the required schemes, separated by commas
      * @param user the user that the client claims to be, or empty if unknown
      */
-    default void authenticationFailed(long sessionId, ClientChannel channel, String scheme, String user) {}
+    default void authenticationFailed(long sessionId, RemoteClient client, String scheme, String user) {}
 
     /**
      * An operator command that changed state or was denied.
@@ -266,7 +277,7 @@ public interface ServerEvents {
      */
     record OperatorCommand(String user, String address, String command, String parameters, boolean ok) {}
 
-    /** A peer has relayed an operator's command. Reply with {@link Server#sendAdminMessage}. */
+    /** A peer has relayed an operator's command. Reply with {@code Server.sendAdminMessage}. */
     default void adminCall(long peer, SideMessage.AdminCall call) {}
 
     /** A peer has replied to a command that this member relayed. */
@@ -278,10 +289,10 @@ public interface ServerEvents {
     /**
      * A client has reached a limit that protects the server. The server has refused a request or closed a connection.
      *
-     * @param channel the client's channel, or null if the request may have come from another member
+     * @param client the client, or null if the request may have come from another member
      * @param problem what the server did, why, and how to avoid it; it can contain text that the client chose
      */
-    default void limitReached(long sessionId, @Nullable ClientChannel channel, String problem) {}
+    default void limitReached(long sessionId, @Nullable RemoteClient client, String problem) {}
 
     /**
      * The data is close to a limit that depends on the heap, or beyond it.

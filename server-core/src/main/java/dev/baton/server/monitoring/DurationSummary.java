@@ -1,5 +1,6 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.monitoring;
 
+import dev.baton.server.stats.Summary;
 import java.util.Arrays;
 
 /**
@@ -46,8 +47,8 @@ public final class DurationSummary {
     }
 
     /** Returns the current summary. All values are 0 if nothing has been recorded. */
-    public ServerView.Summary view() {
-        return new ServerView.Summary(
+    public Summary view() {
+        return new Summary(
                 count,
                 sum,
                 min,

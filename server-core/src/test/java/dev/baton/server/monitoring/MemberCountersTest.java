@@ -1,8 +1,9 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.server.statemachine.ServerView.Summary;
+import dev.baton.server.stats.MemberTimes;
+import dev.baton.server.stats.Summary;
 import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.TransitionReason;
 import dev.baton.server.zab.ZabPhase;
@@ -45,7 +46,7 @@ class MemberCountersTest {
         role(PeerState.FOLLOWING, ZabPhase.DISCOVERY, 1_010);
         role(PeerState.FOLLOWING, ZabPhase.SYNCHRONIZATION, 1_015);
         role(PeerState.FOLLOWING, ZabPhase.BROADCAST, 1_035);
-        ServerView.MemberTimes times = counters.times();
+        MemberTimes times = counters.times();
         assertThat(times.leaderUnavailable()).isEqualTo(Summary.of(70));
         assertThat(times.unavailable().count()).isEqualTo(2);
         assertThat(times.unavailable().sum()).isEqualTo(70 + 35);

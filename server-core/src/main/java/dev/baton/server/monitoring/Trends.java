@@ -1,11 +1,12 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.monitoring;
 
-import dev.baton.server.statemachine.SideMessage.Sample;
-import dev.baton.server.statemachine.SideMessage.StateChange;
-import dev.baton.server.statemachine.SideMessage.StateChange.State;
+import dev.baton.server.stats.Summary;
 import dev.baton.server.zab.RoleChange;
-import dev.baton.server.zab.ZabMachine;
 import dev.baton.server.zab.election.PeerState;
+import dev.baton.server.zab.wire.SideMessage;
+import dev.baton.server.zab.wire.SideMessage.Sample;
+import dev.baton.server.zab.wire.SideMessage.StateChange;
+import dev.baton.server.zab.wire.SideMessage.StateChange.State;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Each member forwards new entries on its other quorum connections. These form a tree rooted at the leader, so each
  * entry reaches each member once. A new connection receives the older entries with its first ping, after the failover
  * has completed, which is also how a restarted member gets its own history back.
- *
- * <p>This class only observes; no protocol decision depends on it.
  */
 public final class Trends {
     /** The sampling interval. All members take their samples when the wall clock reaches a multiple of it. */
@@ -54,8 +53,9 @@ public final class Trends {
         private final NavigableMap<Long, StateChange> changes = new TreeMap<>();
     }
 
-    private final ServerContext context;
-    private final ZabMachine zab;
+    private final MonitoredServer server;
+    private final ServerCounters counters;
+    private final long self;
     private final SortedMap<Long, Entries> members = new TreeMap<>();
 
     /** The peers that have been sent the existing history on their current connection. */
@@ -65,9 +65,10 @@ public final class Trends {
     private @Nullable Sample last;
     private long sampledNanos;
 
-    Trends(ServerContext context) {
-        this.context = context;
-        this.zab = context.zab;
+    Trends(MonitoredServer server, ServerCounters counters) {
+        this.server = server;
+        this.counters = counters;
+        this.self = server.zabConfig().self();
     }
 
     /** Returns the time from a given wall clock time until the next sample is due. */
@@ -81,32 +82,35 @@ public final class Trends {
 
     // ---- entries of this member ----
 
+    void start() {
+        sampledNanos = server.nowNanos();
+    }
+
     /** Records the sample for the interval that has just ended. */
     void sample(long syncMicros, SideMessage.Resources resources) {
-        ServerView.Summary reads = context.counters.sampledReadMicros.view();
-        ServerView.Summary writes = context.counters.sampledWriteMicros.view();
-        context.counters.sampledReadMicros.reset();
-        context.counters.sampledWriteMicros.reset();
-        long millis =
-                TimeUnit.NANOSECONDS.toMillis(context.nowNanos - (last == null ? context.startNanos : sampledNanos));
-        sampledNanos = context.nowNanos;
+        Summary reads = counters.sampledReadMicros.view();
+        Summary writes = counters.sampledWriteMicros.view();
+        counters.sampledReadMicros.reset();
+        counters.sampledWriteMicros.reset();
+        long millis = TimeUnit.NANOSECONDS.toMillis(server.nowNanos() - sampledNanos);
+        sampledNanos = server.nowNanos();
         SortedMap<Long, Long> lags = new TreeMap<>();
-        zab.status().learners().forEach(learner -> lags.put(learner.id(), learner.lagCount()));
+        server.zabStatus().learners().forEach(learner -> lags.put(learner.id(), learner.lagCount()));
         lags.keySet().removeIf(learner -> !isMember(learner));
         Sample sample = new Sample(
-                context.self(),
-                sampleTime(context.wallMillis),
+                self,
+                sampleTime(server.wallMillis()),
                 Math.round((reads.count() + writes.count()) * (double) INTERVAL_MILLIS / Math.max(1, millis)),
                 reads.count() == 0 ? Sample.NONE : reads.p99(),
                 writes.count() == 0 ? Sample.NONE : writes.p99(),
                 syncMicros,
-                context.connections.count(),
+                server.connectionCount(),
                 resources,
                 lags);
         last = sample;
         members.keySet().removeIf(member -> !isMember(member));
         if (add(sample)) {
-            pass(sample, context.self());
+            pass(sample, self);
         }
     }
 
@@ -123,7 +127,7 @@ public final class Trends {
         informed.clear();
         if (next != state) {
             state = next;
-            add(new StateChange(context.self(), context.wallMillis, next, role.leader()));
+            add(new StateChange(self, server.wallMillis(), next, role.leader()));
         }
     }
 
@@ -132,9 +136,9 @@ public final class Trends {
      * learner that loses its leader may itself be the cause.
      */
     void observed(long member, State observed, long agoNanos) {
-        long since = context.wallMillis - TimeUnit.NANOSECONDS.toMillis(agoNanos);
+        long since = server.wallMillis() - TimeUnit.NANOSECONDS.toMillis(agoNanos);
         StateChange change = new StateChange(member, since, observed, RoleChange.NO_LEADER);
-        if (add(change) && context.isLeading()) {
+        if (add(change) && server.mode().isLeading()) {
             pass(change, member);
         }
     }
@@ -143,7 +147,7 @@ public final class Trends {
 
     /** Sends the existing history to a peer, once per connection. */
     void inform(long peer) {
-        if (informed.contains(peer) || !zab.hasRoomForSideMessage(peer)) {
+        if (informed.contains(peer) || !server.hasRoomForSideMessage(peer)) {
             return;
         }
         informed.add(peer);
@@ -152,8 +156,8 @@ public final class Trends {
             // as lost only because it was itself cut off by a partition.
             member.changes().stream()
                     .filter(change -> change.state() != State.LOST && change.state() != State.RETURNED)
-                    .forEach(change -> context.offer(peer, change));
-            member.samples().forEach(sample -> context.offer(peer, sample));
+                    .forEach(change -> server.offer(peer, change));
+            member.samples().forEach(sample -> server.offer(peer, sample));
         }
     }
 
@@ -172,7 +176,7 @@ public final class Trends {
     private void pass(SideMessage entry, long except) {
         for (long peer : informed) {
             if (peer != except) {
-                context.offer(peer, entry);
+                server.offer(peer, entry);
             }
         }
     }
@@ -181,7 +185,7 @@ public final class Trends {
         boolean valid = isMember(sample.member())
                 && isRecent(sample)
                 && sample.wallMillis() % INTERVAL_MILLIS == 0
-                && sample.lags().size() <= zab.ensembleConfig().members().size();
+                && sample.lags().size() <= server.ensembleConfig().members().size();
         if (!valid) {
             return false;
         }
@@ -196,7 +200,7 @@ public final class Trends {
     }
 
     private boolean add(StateChange change) {
-        if (!isMember(change.member()) || change.wallMillis() > context.wallMillis + AHEAD_MILLIS_MAX) {
+        if (!isMember(change.member()) || change.wallMillis() > server.wallMillis() + AHEAD_MILLIS_MAX) {
             return false;
         }
         NavigableMap<Long, StateChange> changes = entriesOf(change.member()).changes;
@@ -213,12 +217,12 @@ public final class Trends {
     }
 
     private boolean isMember(long id) {
-        return id == context.self() || zab.ensembleConfig().members().containsKey(id);
+        return id == self || server.ensembleConfig().members().containsKey(id);
     }
 
     private boolean isRecent(Sample sample) {
-        return sample.wallMillis() > context.wallMillis - SAMPLE_COUNT * INTERVAL_MILLIS
-                && sample.wallMillis() <= context.wallMillis + AHEAD_MILLIS_MAX;
+        return sample.wallMillis() > server.wallMillis() - SAMPLE_COUNT * INTERVAL_MILLIS
+                && sample.wallMillis() <= server.wallMillis() + AHEAD_MILLIS_MAX;
     }
 
     // ---- queries ----

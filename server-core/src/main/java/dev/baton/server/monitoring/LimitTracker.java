@@ -1,9 +1,9 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.monitoring;
 
+import dev.baton.server.auth.RemoteClient;
 import dev.baton.server.health.Condition;
 import dev.baton.server.health.Limit;
-import dev.baton.server.statemachine.MemoryBudget.Share;
-import dev.baton.server.statemachine.ServerView.LimitUsage;
+import dev.baton.server.stats.LimitUsage;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks how much of each {@link Limit} is in use and how often it has refused work, and derives the conditions from
- * that. This class only observes; the code that enforces a limit reports to it.
+ * that. The code that enforces a limit reports to it.
  */
-final class LimitTracker {
+public final class LimitTracker {
     /** How long a limit counts as reached after a refusal. */
     private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -36,7 +36,9 @@ final class LimitTracker {
         }
     }
 
-    private final ServerContext context;
+    private final MonitoredServer server;
+    private final long treeBytesMax;
+    private final long sessionsMax;
 
     /** The state of each limit, by ordinal. */
     private final List<Entry> entries =
@@ -47,32 +49,39 @@ final class LimitTracker {
     private long aheadSinceNanos;
     private long aheadUntilNanos = Long.MIN_VALUE;
 
-    LimitTracker(ServerContext context) {
-        this.context = context;
+    public LimitTracker(MonitoredServer server, long treeBytesMax, long sessionsMax) {
+        this.server = server;
+        this.treeBytesMax = treeBytesMax;
+        this.sessionsMax = sessionsMax;
     }
 
     /** Records the use of a limit. A maximum of 0 means that there is no limit. */
-    void measured(Limit limit, long used, long max) {
+    public void measured(Limit limit, long used, long max) {
         Entry entry = entries.get(limit.ordinal());
         entry.used = used;
         entry.max = max;
     }
 
-    void refused(Limit limit) {
+    public void refused(Limit limit) {
         Entry entry = entries.get(limit.ordinal());
         entry.refusalCount++;
-        entry.refusingUntilNanos = context.nowNanos + REFUSAL_NANOS;
+        entry.refusingUntilNanos = server.nowNanos() + REFUSAL_NANOS;
     }
 
-    /** Records that a client was refused because it has seen a later zxid. Returns whether this is more than a lag. */
-    boolean refusedAhead(long zxid) {
-        if (aheadZxid <= context.tree.lastZxid()) {
+    /** Records that a client was refused because it has seen a later zxid, and reports it if this is more than a lag. */
+    public void refusedAhead(long sessionId, RemoteClient client, long zxid) {
+        if (aheadZxid <= server.appliedZxid()) {
             aheadZxid = zxid;
-            aheadSinceNanos = context.nowNanos;
+            aheadSinceNanos = server.nowNanos();
         }
-        boolean lasting = context.nowNanos - aheadSinceNanos >= LAG_NANOS;
-        aheadUntilNanos = lasting ? context.nowNanos + REFUSAL_NANOS : Long.MIN_VALUE;
-        return lasting;
+        boolean lasting = server.nowNanos() - aheadSinceNanos >= LAG_NANOS;
+        aheadUntilNanos = lasting ? server.nowNanos() + REFUSAL_NANOS : Long.MIN_VALUE;
+        if (lasting) {
+            String problem = "refusing a client that has seen zxid 0x" + Long.toHexString(zxid)
+                    + ", while this server is at 0x" + Long.toHexString(server.appliedZxid())
+                    + ". If the server's data was deleted or replaced, restart the client";
+            server.report(events -> events.limitReached(sessionId, client, problem));
+        }
     }
 
     /** Forgets the recent refusals when an operator resets the statistics. The totals stay. */
@@ -82,9 +91,8 @@ final class LimitTracker {
 
     /** Measures the limits whose use is always at hand. The others are measured with each sample. */
     private void refresh() {
-        MemoryBudget budget = context.limits.memory();
-        measureExactly(Limit.ZNODE_MEMORY, context.tree.heapBytes(), budget.max(Share.TREE));
-        measureExactly(Limit.SESSIONS, context.sessionCount(), budget.sessionsMax());
+        measureExactly(Limit.ZNODE_MEMORY, server.treeHeapBytes(), treeBytesMax);
+        measureExactly(Limit.SESSIONS, server.sessionCount(), sessionsMax);
     }
 
     private void measureExactly(Limit limit, long used, long max) {
@@ -97,12 +105,12 @@ final class LimitTracker {
     }
 
     void addConditionsTo(Set<Condition> conditions) {
-        if (context.nowNanos < aheadUntilNanos && aheadZxid > context.tree.lastZxid()) {
+        if (server.nowNanos() < aheadUntilNanos && aheadZxid > server.appliedZxid()) {
             conditions.add(Condition.CLIENTS_AHEAD);
         }
         refresh();
         for (Entry entry : entries) {
-            if (entry.max > 0 && entry.used >= entry.max || context.nowNanos < entry.refusingUntilNanos) {
+            if (entry.max > 0 && entry.used >= entry.max || server.nowNanos() < entry.refusingUntilNanos) {
                 conditions.add(Condition.at(entry.limit));
             }
             if (entry.isNear()) {
@@ -111,7 +119,7 @@ final class LimitTracker {
         }
     }
 
-    List<LimitUsage> view() {
+    public List<LimitUsage> view() {
         refresh();
         return entries.stream()
                 .map(entry -> new LimitUsage(entry.limit, entry.used, entry.max, entry.refusalCount))

@@ -1,4 +1,4 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.monitoring;
 
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.health.Condition;
@@ -6,16 +6,18 @@ import dev.baton.server.health.MemberHealth;
 import dev.baton.server.health.Presence;
 import dev.baton.server.health.Verdict;
 import dev.baton.server.quorum.QuorumVerifier;
-import dev.baton.server.statemachine.SideMessage.StateChange.State;
+import dev.baton.server.stats.MemberStatus;
+import dev.baton.server.stats.ServerMode;
 import dev.baton.server.zab.LearnerStatus;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.Severity;
 import dev.baton.server.zab.TransitionReason;
 import dev.baton.server.zab.Wait;
-import dev.baton.server.zab.ZabMachine;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
+import dev.baton.server.zab.wire.SideMessage;
+import dev.baton.server.zab.wire.SideMessage.StateChange.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -37,10 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the leader hears from every member, so it shares what it knows through the {@link HealthExchange}, and the
  * learners repeat that for as long as they hear from it. Without such evidence, the state of a member is unknown.
- *
- * <p>This class only observes; no protocol decision depends on it.
  */
-final class MemberMonitor {
+public final class MemberMonitor {
     private static final String CONNECTION_CLOSED = "connection closed";
     private static final String NO_ANSWER = "no answer";
     private static final String SYNCHRONIZING = "synchronizing";
@@ -146,16 +146,19 @@ final class MemberMonitor {
     }
 
     private final long self;
-    private final long leaderSilenceNanos;
-    private final ServerContext context;
-    private final ZabMachine zab;
+    private final boolean standalone;
+    private final boolean reconfig;
+    private final boolean readOnlyMode;
+    private final MonitoredServer server;
     private final Trends trends;
+    private final DiskHealth disks;
+    private final LimitTracker limits;
     private final HealthExchange exchange;
     private final SortedMap<Long, Peer> peers = new TreeMap<>();
     private RoleChange role = RoleChange.START;
     private boolean hasServed;
 
-    /** The member from which this one receives the transactions: the leader, which may be itself, or an observer master. */
+    /** The {@linkplain MonitoredServer#master master} in the current role. */
     private long master = RoleChange.NO_LEADER;
 
     /** When this member last started or stopped serving clients. */
@@ -170,25 +173,36 @@ final class MemberMonitor {
     private long certificateRenewalMillis = NEVER;
     private long certificateExpiryMillis = NEVER;
     private boolean certificateRejected;
-    private long leaderHeardNanos;
     private long nextReportNanos;
     private long nextShareNanos = Long.MIN_VALUE;
     private String duplicateProblem = "";
     private long duplicateUntilNanos = Long.MIN_VALUE;
     private long nextDuplicateReportNanos = Long.MIN_VALUE;
 
-    MemberMonitor(ServerContext context, Trends trends) {
+    /**
+     * @param reconfig whether transactions change the member list, instead of the members' files
+     * @param readOnlyMode whether the server serves reads while it has no leader
+     */
+    MemberMonitor(
+            MonitoredServer server,
+            Trends trends,
+            DiskHealth disks,
+            LimitTracker limits,
+            boolean reconfig,
+            boolean readOnlyMode) {
+        this.server = server;
         this.trends = trends;
-        this.context = context;
-        this.zab = context.zab;
-        this.self = context.self();
-        this.exchange = new HealthExchange(context);
-        // The leader pings at least twice per tick.
-        this.leaderSilenceNanos = Math.max(TimeUnit.SECONDS.toNanos(1), context.zabConfig.tickNanos() * 3 / 4);
+        this.disks = disks;
+        this.limits = limits;
+        this.reconfig = reconfig;
+        this.readOnlyMode = readOnlyMode;
+        this.self = server.zabConfig().self();
+        this.standalone = server.zabConfig().isStandalone();
+        this.exchange = new HealthExchange(server);
     }
 
     void start() {
-        sinceNanos = context.nowNanos;
+        sinceNanos = server.nowNanos();
         nextReportNanos = sinceNanos;
     }
 
@@ -225,15 +239,14 @@ final class MemberMonitor {
         }
         boolean served = isServing();
         role = next;
-        roleNanos = context.nowNanos;
+        roleNanos = server.nowNanos();
         connecting = next.phase() == ZabPhase.DISCOVERY;
         exchange.clear();
-        master = zab.master() == RoleChange.NO_LEADER ? next.leader() : zab.master();
+        master = server.master();
         if (served != isServing()) {
             hasServed |= isServing();
-            sinceNanos = context.nowNanos;
+            sinceNanos = server.nowNanos();
             nextReportNanos = sinceNanos;
-            leaderHeardNanos = sinceNanos;
             for (Peer peer : peers.values()) {
                 peer.heard = false;
                 peer.served = false;
@@ -246,19 +259,19 @@ final class MemberMonitor {
         }
     }
 
-    void onElectionConnectionOpened(long member) {
+    public void onElectionConnectionOpened(long member) {
         peer(member).connected = true;
         peer(member).refused = false;
         // The member may have restarted.
         peer(member).quorumFailure = null;
     }
 
-    void onElectionConnectionClosed(long member) {
+    public void onElectionConnectionClosed(long member) {
         peer(member).connected = false;
     }
 
     /** Records why an attempt to connect to a member has failed. */
-    void unreachable(long member, PeerConnectionType type, String failure) {
+    public void unreachable(long member, PeerConnectionType type, String failure) {
         Peer peer = peer(member);
         if (type == PeerConnectionType.QUORUM) {
             peer.quorumFailure = failure;
@@ -266,28 +279,27 @@ final class MemberMonitor {
             peer.failure = failure;
             peer.refused = !peer.connected;
         }
-        check();
     }
 
     /** Records a sign that two servers have the same ID, which may be this member's own. */
-    void duplicated(long member, String address) {
+    public void duplicated(long member, String address) {
         duplicateProblem = member == self
                 ? "has the same ID, " + self + ", as another server, unless another server.N entry has its address by"
                         + " mistake. Write the number of its own entry to its myid file, and restart it"
                 : "is contacted by two servers with the same ID, " + member + ", one of them at " + address
                         + ". Stop the surplus server, or correct its myid file";
-        duplicateUntilNanos = context.nowNanos + DUPLICATE_NANOS;
-        if (context.nowNanos >= nextDuplicateReportNanos) {
-            nextDuplicateReportNanos = context.nowNanos + REPORT_INTERVAL_NANOS;
-            context.out.report(events -> events.duplicateMember(member, address));
+        duplicateUntilNanos = server.nowNanos() + DUPLICATE_NANOS;
+        if (server.nowNanos() >= nextDuplicateReportNanos) {
+            nextDuplicateReportNanos = server.nowNanos() + REPORT_INTERVAL_NANOS;
+            server.report(events -> events.duplicateMember(member, address));
         }
     }
 
     private boolean seesDuplicate() {
-        return context.nowNanos < duplicateUntilNanos;
+        return server.nowNanos() < duplicateUntilNanos;
     }
 
-    void certificates(long renewalMillis, long expiryMillis, boolean rejected) {
+    public void certificates(long renewalMillis, long expiryMillis, boolean rejected) {
         certificateRejected = rejected;
         certificateRenewalMillis = renewalMillis;
         certificateExpiryMillis = expiryMillis;
@@ -297,17 +309,14 @@ final class MemberMonitor {
     void heard(long member, boolean isVote) {
         Peer sender = peer(member);
         sender.heard = true;
-        sender.heardNanos = context.nowNanos;
+        sender.heardNanos = server.nowNanos();
         sender.voting = isVote && isLeading();
         if (!isVote && (member == master || self == master)) {
             connecting = false;
             peer(master).quorumFailure = null;
         }
-        if (isLearning() && member == master) {
-            leaderHeardNanos = context.nowNanos;
-            if (sender.lost) {
-                reportReachable(member, sender, null);
-            }
+        if (isLearning() && member == master && sender.lost) {
+            reportReachable(member, sender, null);
         }
     }
 
@@ -317,8 +326,8 @@ final class MemberMonitor {
     }
 
     /** Runs a health check when the leader pings this learner, which has no timer of its own for health reports. */
-    void pinged() {
-        if (context.nowNanos >= nextShareNanos) {
+    public void pinged() {
+        if (server.nowNanos() >= nextShareNanos) {
             check();
         }
     }
@@ -329,12 +338,12 @@ final class MemberMonitor {
     }
 
     /** Records that the quorum connection to a member has closed. */
-    void connectionEnded(long member) {
+    public void connectionEnded(long member) {
         onDisconnect(member, CONNECTION_CLOSED);
     }
 
     /** Records that this member is closing its quorum connection to another member. */
-    void disconnected(long member, TransitionReason reason) {
+    public void disconnected(long member, TransitionReason reason) {
         switch (reason) {
             case LEARNER_SILENT,
                     LEARNER_AHEAD,
@@ -356,7 +365,7 @@ final class MemberMonitor {
         peer.voting = false;
         LearnerStatus learner = learners().get(member);
         boolean served = peer.served || learner != null && learner.serving();
-        boolean expected = zab.status().isLeaderMoving();
+        boolean expected = server.zabStatus().isLeaderMoving();
         if (isLeading() && served && !expected && !peer.lost && others().contains(member)) {
             markLost(member, reason);
         }
@@ -373,14 +382,11 @@ final class MemberMonitor {
     // ---- reports ----
 
     /** Returns the time at which {@link #check} must next be called. */
-    long nextDeadlineNanos() {
-        if (isLeading() || context.isStandalone()) {
-            // No timer is needed here. A leader runs the check with each ping, and a standalone server must not report
-            // a missing leader while it restores a snapshot.
+    public long nextDeadlineNanos() {
+        if (isServing() || standalone) {
+            // No timer is needed here. A leader runs the check with each ping, and a learner also when the server loses
+            // contact. A standalone server must not report a missing leader while it restores a snapshot.
             return NEVER;
-        }
-        if (isLearning()) {
-            return peer(master).lost ? NEVER : leaderHeardNanos + leaderSilenceNanos;
         }
         if (hasLeader() && !connecting) {
             return NEVER;
@@ -402,18 +408,16 @@ final class MemberMonitor {
     }
 
     /** Reports any changes that are due, to the operator and to the other members. */
-    void check() {
-        long now = context.nowNanos;
+    public void check() {
+        long now = server.nowNanos();
         if (isLeading()) {
             checkLearners(now);
+        } else if (isLearning() && server.isOutOfContact() && !peer(master).lost) {
+            markLost(master, NO_ANSWER);
         } else if (now >= nextDeadlineNanos()) {
-            if (isLearning()) {
-                markLost(master, NO_ANSWER);
-            } else {
-                reportNoLeader(now);
-            }
+            reportNoLeader(now);
         }
-        if (isServing() && !context.isStandalone()) {
+        if (isServing() && !standalone) {
             share(now);
         }
     }
@@ -442,7 +446,7 @@ final class MemberMonitor {
                 if (!peer.joining && waitedNanos >= GRACE_NANOS) {
                     peer.joining = true;
                     String address = addressOf(member);
-                    context.out.report(events -> events.memberJoining(member, address));
+                    server.report(events -> events.memberJoining(member, address));
                 }
             } else if (peer.served || waitedNanos >= graceNanosFor(member, peer)) {
                 markLost(member, Objects.requireNonNullElse(evidence.problem(), NO_ANSWER));
@@ -456,7 +460,7 @@ final class MemberMonitor {
             reportReachable(member, peer, learner);
         } else if (peer.joining) {
             String address = addressOf(member);
-            context.out.report(events -> events.memberJoined(member, address));
+            server.report(events -> events.memberJoined(member, address));
         }
         peer.joining = false;
     }
@@ -493,42 +497,42 @@ final class MemberMonitor {
     }
 
     private void markLost(long member, String reason) {
-        peer(member).markLost(context.nowNanos);
+        peer(member).markLost(server.nowNanos());
         peer(member).lastProblem = reason;
         trends.observed(member, State.LOST, reason.equals(NO_ANSWER) ? silentNanos(member) : 0);
         String address = addressOf(member);
         ServerEvents.Quorum quorum = quorum();
-        context.out.report(events -> events.memberLost(member, address, reason, quorum));
+        server.report(events -> events.memberLost(member, address, reason, quorum));
     }
 
     private long silentNanos(long member) {
         if (isLearning()) {
-            return context.nowNanos - leaderHeardNanos;
+            return server.nowNanos() - Math.max(sinceNanos, peer(master).heardNanos);
         }
         LearnerStatus learner = learners().get(member);
         return learner == null ? 0 : learner.silentNanos();
     }
 
     private void reportReachable(long member, Peer peer, @Nullable LearnerStatus learner) {
-        long lostNanos = context.nowNanos - peer.changedNanos;
+        long lostNanos = server.nowNanos() - peer.changedNanos;
         // A member that merely fell silent for a while did not have to resynchronize.
         boolean synced = learner != null && learner.servedNanos() <= lostNanos;
-        ServerEvents.Synchronisation sync = learner == null || learner.sync() == null || !synced
+        ServerEvents.Synchronization sync = learner == null || learner.sync() == null || !synced
                 ? null
-                : new ServerEvents.Synchronisation(
+                : new ServerEvents.Synchronization(
                         learner.sync(), learner.missingCount(), TimeUnit.NANOSECONDS.toMillis(learner.syncNanos()));
-        peer.clearLost(context.nowNanos);
+        peer.clearLost(server.nowNanos());
         trends.observed(member, State.RETURNED, 0);
         String address = addressOf(member);
         ServerEvents.Quorum quorum = quorum();
-        context.out.report(events ->
+        server.report(events ->
                 events.memberReturned(member, address, TimeUnit.NANOSECONDS.toMillis(lostNanos), sync, quorum));
     }
 
     private void reportNoLeader(long now) {
         nextReportNanos = now + REPORT_INTERVAL_NANOS;
-        if (context.isDiskHung()) {
-            context.out.report(events -> events.ensembleProblem(
+        if (disks.isHung()) {
+            server.report(events -> events.ensembleProblem(
                     Severity.WARN, "this member cannot rejoin the ensemble while its disk is not responding"));
             return;
         }
@@ -551,26 +555,23 @@ final class MemberMonitor {
                 isQuorumReachable(),
                 TimeUnit.NANOSECONDS.toMillis(now - sinceNanos),
                 !hasServed,
-                context.config.features().readOnlyMode());
-        context.out.report(events -> events.noLeader(state));
+                readOnlyMode);
+        server.report(events -> events.noLeader(state));
     }
 
     private boolean isReachable(Peer peer) {
-        return peer.connected && peer.heard && context.nowNanos - peer.heardNanos < VOTE_SILENCE_NANOS_MAX;
+        return peer.connected && peer.heard && server.nowNanos() - peer.heardNanos < VOTE_SILENCE_NANOS_MAX;
     }
 
     private boolean isQuorumReachable() {
-        return QuorumVerifier.of(zab.ensembleConfig()).isQuorum(sid -> sid == self || isReachable(peer(sid)));
+        return QuorumVerifier.of(server.ensembleConfig()).isQuorum(sid -> sid == self || isReachable(peer(sid)));
     }
 
     // ---- ports ----
 
     /** Returns whether this member has been without a leader for longer than an election takes. */
     private boolean isStuck() {
-        return !isServing()
-                && !context.isCatchingUp()
-                && !context.isStandalone()
-                && context.nowNanos - sinceNanos >= ELECTION_NANOS_MAX;
+        return !isServing() && !isCatchingUp() && !standalone && server.nowNanos() - sinceNanos >= ELECTION_NANOS_MAX;
     }
 
     /** Returns whether this member has been elected, but no learner has arrived at its quorum port. */
@@ -585,7 +586,7 @@ final class MemberMonitor {
             return null;
         }
         // Don't wait for the attempt to time out, which takes initLimit if a firewall drops the packets.
-        boolean overdue = connecting && member == master && context.nowNanos - roleNanos >= CONNECT_NANOS_MAX;
+        boolean overdue = connecting && member == master && server.nowNanos() - roleNanos >= CONNECT_NANOS_MAX;
         String failure = peer(member).quorumFailure;
         return failure == null && overdue ? NO_ANSWER : failure;
     }
@@ -602,9 +603,9 @@ final class MemberMonitor {
             // Clients notice nothing yet, but these two voters cannot elect the next leader together.
             boolean blocked = peer.refused
                     && peer.presence == Presence.SERVING
-                    && context.nowNanos - peer.presenceNanos >= ELECTION_NANOS_MAX
-                    && zab.ensembleConfig().isVoter(self)
-                    && zab.ensembleConfig().isVoter(member);
+                    && server.nowNanos() - peer.presenceNanos >= ELECTION_NANOS_MAX
+                    && server.ensembleConfig().isVoter(self)
+                    && server.ensembleConfig().isVoter(member);
             return blocked ? electionFailureOf(member) : null;
         }
         String failure = isReachable(peer) ? quorumFailureOf(member) : null;
@@ -619,17 +620,17 @@ final class MemberMonitor {
 
     private String quorumPortOf(long member) {
         return mayUseObserverMaster(self)
-                ? "observerMasterPort " + addressesOf(member, address -> context.zabConfig.observerMasterPort())
+                ? "observerMasterPort "
+                        + addressesOf(member, address -> server.zabConfig().observerMasterPort())
                 : "quorum port " + addressesOf(member, EnsembleMember.Address::quorumPort);
     }
 
     private String addressesOf(long member, ToIntFunction<EnsembleMember.Address> port) {
         // Without reconfiguration, this member dials the addresses in its own file, whichever list is active.
-        EnsembleMember own = context.config.features().reconfig()
-                ? null
-                : context.zabConfig.ensembleConfig().members().get(member);
+        EnsembleMember own =
+                reconfig ? null : server.zabConfig().ensembleConfig().members().get(member);
         EnsembleMember listed =
-                own != null ? own : zab.ensembleConfig().members().get(member);
+                own != null ? own : server.ensembleConfig().members().get(member);
         return listed == null
                 ? "unknown"
                 : listed.addresses().stream()
@@ -637,9 +638,11 @@ final class MemberMonitor {
                         .collect(Collectors.joining("|"));
     }
 
-    /** See {@link ServerView#networkProblem}. */
-    @Nullable
-    String networkProblem() {
+    /**
+     * Describes the connections to other members that keep failing, with their addresses, as a clause that follows this
+     * member's name. Returns null if there are none.
+     */
+    public @Nullable String networkProblem() {
         if (seesDuplicate()) {
             // The failing connections are only symptoms, and would send the operator to the firewall.
             return duplicateProblem;
@@ -651,7 +654,7 @@ final class MemberMonitor {
         for (long member : others()) {
             // Observers do not reply to votes, and a member whose disk hangs sends none.
             boolean expectsVotes =
-                    isStuck() && !context.isDiskHung() && zab.ensembleConfig().isVoter(member);
+                    isStuck() && !disks.isHung() && server.ensembleConfig().isVoter(member);
             String failure = expectsVotes ? failureWithoutLeader(member) : linkFailureOf(member);
             if (failure != null) {
                 problems.add("cannot reach member " + member + ": " + failure);
@@ -664,18 +667,18 @@ final class MemberMonitor {
 
     private SortedMap<Long, LearnerStatus> learners() {
         SortedMap<Long, LearnerStatus> learners = new TreeMap<>();
-        zab.status().learners().forEach(learner -> learners.put(learner.id(), learner));
+        server.zabStatus().learners().forEach(learner -> learners.put(learner.id(), learner));
         return learners;
     }
 
     private SortedSet<Long> others() {
-        SortedSet<Long> others = new TreeSet<>(zab.ensembleConfig().members().keySet());
+        SortedSet<Long> others = new TreeSet<>(server.ensembleConfig().members().keySet());
         others.remove(self);
         return others;
     }
 
     private String addressOf(long member) {
-        EnsembleMember listed = zab.ensembleConfig().members().get(member);
+        EnsembleMember listed = server.ensembleConfig().members().get(member);
         return listed == null ? "unknown" : listed.host() + ":" + listed.quorumPort();
     }
 
@@ -684,7 +687,7 @@ final class MemberMonitor {
         if (!isLeading()) {
             return null;
         }
-        QuorumVerifier quorum = QuorumVerifier.of(zab.ensembleConfig());
+        QuorumVerifier quorum = QuorumVerifier.of(server.ensembleConfig());
         SortedMap<Long, LearnerStatus> learners = learners();
         SortedSet<Long> present = new TreeSet<>();
         for (long voter : quorum.voters()) {
@@ -736,7 +739,7 @@ final class MemberMonitor {
 
     private Evidence withoutLeader(long member) {
         Peer peer = peer(member);
-        if (!isReachable(peer) && peer.connected && context.isDiskHung()) {
+        if (!isReachable(peer) && peer.connected && disks.isHung()) {
             // The peer's silence proves nothing here. Other members send votes only in reply to this member's vote,
             // and this member won't vote until its disk has caught up.
             return Evidence.unknown("no messages are expected from it while this member is not voting");
@@ -746,7 +749,7 @@ final class MemberMonitor {
             return Evidence.missing(failure);
         }
         // Votes are resent at growing intervals, so a short silence doesn't mean that the member is down.
-        long silentNanos = context.nowNanos - peer.heardNanos;
+        long silentNanos = server.nowNanos() - peer.heardNanos;
         return silentNanos < RECENT_NANOS
                 ? new Evidence(Presence.ANSWERING, null, null)
                 : Evidence.unknown("last heard from " + TimeUnit.NANOSECONDS.toSeconds(silentNanos) + " s ago");
@@ -774,8 +777,8 @@ final class MemberMonitor {
     }
 
     private boolean mayUseObserverMaster(long member) {
-        return context.zabConfig.observerMasterPort() != 0
-                && zab.ensembleConfig().isObserver(member);
+        return server.zabConfig().observerMasterPort() != 0
+                && server.ensembleConfig().isObserver(member);
     }
 
     /** Returns what the followers report about an observer that is not connected to this leader. */
@@ -783,7 +786,7 @@ final class MemberMonitor {
         Evidence best = null;
         boolean allReport = true;
         for (LearnerStatus follower : learners.values()) {
-            if (!zab.ensembleConfig().isVoter(follower.id())
+            if (!server.ensembleConfig().isVoter(follower.id())
                     || ofLearner(follower).presence() != Presence.SERVING) {
                 continue;
             }
@@ -809,98 +812,88 @@ final class MemberMonitor {
 
     // ---- queries ----
 
-    /** Returns whether this member still has its role, although its leader or its quorum is silent. */
-    boolean isOutOfContact() {
-        return isLearning() ? peer(master).lost : isLeading() && !context.isStandalone() && !hearsQuorum();
+    /** Returns whether this member has found its leader and is still catching up. */
+    public boolean isCatchingUp() {
+        return role.phase() == ZabPhase.SYNCHRONIZATION && role.role() != PeerState.LEADING;
     }
 
     /** Returns the conditions that this member reports about itself. */
-    Set<Condition> conditions() {
+    public Set<Condition> conditions() {
         Set<Condition> conditions = new TreeSet<>();
-        if (context.disks.isLow()) {
+        if (disks.isLow()) {
             conditions.add(Condition.DISK_LOW);
         }
-        if (context.disks.isSlow(context.nowNanos)) {
+        if (disks.isSlow()) {
             conditions.add(Condition.DISK_SLOW);
         }
-        if (context.digests.hasProblem()) {
+        if (server.hasDataProblem()) {
             conditions.add(Condition.DATA_DIFFERS);
         }
-        if (isOutOfContact()) {
+        if (server.isOutOfContact()) {
             conditions.add(Condition.NO_CONTACT);
         }
-        if (context.refusesClients()) {
+        if (server.refusesClients()) {
             conditions.add(Condition.NO_CLIENTS);
         }
         if (seesDuplicate() || others().stream().anyMatch(member -> linkFailureOf(member) != null)) {
             conditions.add(Condition.LINK_FAILING);
         }
-        if (context.wallMillis >= certificateExpiryMillis) {
+        if (server.wallMillis() >= certificateExpiryMillis) {
             conditions.add(Condition.CERTIFICATE_EXPIRED);
-        } else if (context.wallMillis >= certificateRenewalMillis) {
+        } else if (server.wallMillis() >= certificateRenewalMillis) {
             conditions.add(Condition.CERTIFICATE_EXPIRING);
         }
         if (certificateRejected) {
             conditions.add(Condition.CERTIFICATE_REJECTED);
         }
-        context.usage.addConditionsTo(conditions);
+        limits.addConditionsTo(conditions);
         return conditions;
     }
 
-    private boolean hearsQuorum() {
-        SortedMap<Long, LearnerStatus> learners = learners();
-        return QuorumVerifier.of(zab.ensembleConfig()).isQuorum(voter -> {
-            LearnerStatus learner = learners.get(voter);
-            return voter == self || learner != null && ofLearner(learner).presence() != Presence.MISSING;
-        });
-    }
-
     /** Returns the status of the other members, as this member sees it. */
-    List<ServerView.MemberStatus> view() {
+    public List<MemberStatus> view() {
         SortedMap<Long, LearnerStatus> learners = learners();
-        List<ServerView.MemberStatus> members = new ArrayList<>();
+        List<MemberStatus> members = new ArrayList<>();
         for (long member : others()) {
             Peer peer = peer(member);
             LearnerStatus learner = learners.get(member);
             Evidence evidence = evidenceOf(member, learners);
             long changedNanos = !isServing()
                     ? sinceNanos
-                    : evidence.presence() == peer.presence ? peer.presenceNanos : context.nowNanos;
-            members.add(new ServerView.MemberStatus(
+                    : evidence.presence() == peer.presence ? peer.presenceNanos : server.nowNanos();
+            members.add(new MemberStatus(
                     member,
                     addressOf(member),
-                    zab.ensembleConfig().isVoter(member),
+                    server.ensembleConfig().isVoter(member),
                     evidence.presence(),
                     evidence.conditions(),
                     evidence.problem(),
-                    TimeUnit.NANOSECONDS.toMillis(context.nowNanos - Math.max(changedNanos, sinceNanos)),
-                    learner == null ? ServerView.MemberStatus.NO_LAG : learner.lagCount(),
-                    learner == null
-                            ? ServerView.MemberStatus.NO_LAG
-                            : TimeUnit.NANOSECONDS.toMillis(learner.lagNanos()),
+                    TimeUnit.NANOSECONDS.toMillis(server.nowNanos() - Math.max(changedNanos, sinceNanos)),
+                    learner == null ? MemberStatus.NO_LAG : learner.lagCount(),
+                    learner == null ? MemberStatus.NO_LAG : TimeUnit.NANOSECONDS.toMillis(learner.lagNanos()),
                     evidence.presence() == Presence.MISSING ? evidence.problem() : peer.lastProblem));
         }
         return members;
     }
 
     /** Returns the health of the ensemble, as far as this member can tell. */
-    Verdict verdict() {
-        boolean answersClients = context.mode != ServerView.Mode.NOT_SERVING;
+    public Verdict verdict() {
+        boolean answersClients = server.mode() != ServerMode.NOT_SERVING;
         MemberHealth own = new MemberHealth(
                 self,
                 Long.toString(self),
-                zab.ensembleConfig().isVoter(self),
+                server.ensembleConfig().isVoter(self),
                 answersClients ? Presence.SERVING : Presence.MISSING,
                 conditions(),
                 // Without a leader, the other members are listed with their own problems.
                 isServing() || isUnfollowed() || seesDuplicate() ? networkProblem() : null);
         List<MemberHealth> all = new ArrayList<>(List.of(own));
         view().forEach(member -> all.add(member.health()));
-        if (!context.isServing()) {
+        if (!server.mode().isServing()) {
             return Verdict.startingWith(notServing(all), all);
         }
-        if (context.isStandalone()) {
-            if (context.isDiskHung()) {
+        if (standalone) {
+            if (disks.isHung()) {
                 String sentence = "The disk is not responding: clients cannot write.";
                 return Verdict.startingWith(new Verdict.Finding(Verdict.Level.ERROR, sentence, ""), all);
             }
@@ -910,32 +903,32 @@ final class MemberMonitor {
             String sentence = "Member " + self + " has no contact with its leader: its clients cannot write.";
             return Verdict.startingWith(new Verdict.Finding(Verdict.Level.ERROR, sentence, Verdict.problems(all)), all);
         }
-        return Verdict.of(all, QuorumVerifier.of(zab.ensembleConfig()));
+        return Verdict.of(all, QuorumVerifier.of(server.ensembleConfig()));
     }
 
     private Verdict.Finding notServing(List<MemberHealth> all) {
-        if (context.isCatchingUp()) {
+        if (isCatchingUp()) {
             return new Verdict.Finding(
                     Verdict.Level.WARNING,
                     "Member " + self + " is catching up.",
                     "It serves clients once it has received the data of member " + role.leader() + ".");
         }
         // Behind a load balancer, the operator does not know which member has answered.
-        String subject = context.isStandalone() ? "The server" : "No quorum: member " + self;
+        String subject = standalone ? "The server" : "No quorum: member " + self;
         return new Verdict.Finding(
                 Verdict.Level.ERROR,
-                subject + (context.isReadOnly() ? " serves only reads." : " does not serve clients."),
+                subject + (server.mode() == ServerMode.READ_ONLY ? " serves only reads." : " does not serve clients."),
                 (causeOfNotServing() + " " + Verdict.problems(all)).strip());
     }
 
     private String causeOfNotServing() {
-        if (context.isStandalone()) {
+        if (standalone) {
             return "It is loading its data.";
         }
-        if (context.isDiskHung()) {
+        if (disks.isHung()) {
             return "Its disk is not responding.";
         }
-        Wait wait = zab.status().waiting();
+        Wait wait = server.zabStatus().waiting();
         return wait == null ? "It has no leader." : "It " + wait.text();
     }
 }

@@ -1,5 +1,7 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.monitoring;
 
+import dev.baton.server.stats.MemberStatus;
+import dev.baton.server.stats.StageTimes;
 import dev.baton.wire.op.Check;
 import dev.baton.wire.op.CreateRequest;
 import dev.baton.wire.op.Delete;
@@ -16,11 +18,9 @@ import java.util.concurrent.TimeUnit;
  * Breaks the latency of a write down into stages. Each turn of the event loop records how far the log has grown and how
  * far it is durable, so individual writes need no timestamps after they are proposed.
  */
-final class WriteStages {
+public final class WriteStages {
     /** The latency at which a write counts as slow. */
-    static final long SLOW_NANOS = 1_000_000_000L;
-
-    private static final int PATH_CHARS_MAX = 1_024;
+    private static final long SLOW_NANOS = 1_000_000_000L;
 
     /** The time at which the transaction log reached a zxid, either by appending it or by making it durable. */
     private record Mark(long zxid, long nanos) {}
@@ -65,7 +65,7 @@ final class WriteStages {
         }
     }
 
-    private final ServerContext context;
+    private final MonitoredServer server;
     private final MemberMonitor monitor;
     private final Marks appended = new Marks();
     private final Marks durable = new Marks();
@@ -81,25 +81,30 @@ final class WriteStages {
 
     private long behindNanos = Long.MIN_VALUE;
 
-    WriteStages(ServerContext context, MemberMonitor monitor) {
-        this.context = context;
+    WriteStages(MonitoredServer server, MemberMonitor monitor) {
+        this.server = server;
         this.monitor = monitor;
     }
 
     /** Records the last appended and the last durable zxid of the transaction log, along with the current time. */
-    void endTurn() {
-        appended.add(context.zab.lastZxid(), context.nowNanos);
-        durable.add(context.zab.persistedZxid(), context.nowNanos);
+    public void endTurn(long appendedZxid, long durableZxid) {
+        appended.add(appendedZxid, server.nowNanos());
+        durable.add(durableZxid, server.nowNanos());
     }
 
-    /** Measures the stages of a write when it is answered, and reports it to the operator if it was slow. */
-    void answered(long sessionId, QueuedRequest write, OpRequest request, long zxid) {
-        long now = context.nowNanos;
-        long total = now - write.sinceNanos;
-        long inLog = Math.max(write.proposedNanos, appended.reached(zxid, now));
+    /**
+     * Measures the stages of a write when it is answered, and reports it to the operator if it was slow.
+     *
+     * @param arrivedNanos when the request arrived
+     * @param proposedNanos when it was proposed or forwarded to the leader
+     */
+    public void answered(long sessionId, OpRequest request, long zxid, long arrivedNanos, long proposedNanos) {
+        long now = server.nowNanos();
+        long total = now - arrivedNanos;
+        long inLog = Math.max(proposedNanos, appended.reached(zxid, now));
         long onDisk = Math.max(inLog, durable.reached(zxid, now));
-        queueMicros.record(TimeUnit.NANOSECONDS.toMicros(write.proposedNanos - write.sinceNanos));
-        leaderMicros.record(TimeUnit.NANOSECONDS.toMicros(inLog - write.proposedNanos));
+        queueMicros.record(TimeUnit.NANOSECONDS.toMicros(proposedNanos - arrivedNanos));
+        leaderMicros.record(TimeUnit.NANOSECONDS.toMicros(inLog - proposedNanos));
         logMicros.record(TimeUnit.NANOSECONDS.toMicros(onDisk - inLog));
         quorumMicros.record(TimeUnit.NANOSECONDS.toMicros(now - onDisk));
         if (total < SLOW_NANOS) {
@@ -107,21 +112,20 @@ final class WriteStages {
         }
         ServerEvents.SlowWrite slow = new ServerEvents.SlowWrite(
                 request.op(),
-                shortened(pathOf(request)),
+                ServerEvents.shortened(pathOf(request)),
                 sessionId,
                 TimeUnit.NANOSECONDS.toMillis(total),
-                TimeUnit.NANOSECONDS.toMillis(write.proposedNanos - write.sinceNanos),
-                TimeUnit.NANOSECONDS.toMillis(inLog - write.proposedNanos),
+                TimeUnit.NANOSECONDS.toMillis(proposedNanos - arrivedNanos),
+                TimeUnit.NANOSECONDS.toMillis(inLog - proposedNanos),
                 TimeUnit.NANOSECONDS.toMillis(onDisk - inLog),
                 TimeUnit.NANOSECONDS.toMillis(now - onDisk),
                 membersBehind(now));
-        context.out.report(events -> events.slowWrite(slow));
+        server.report(events -> events.slowWrite(slow));
     }
 
     /** Returns the time that writes have spent in each stage since startup. */
-    ServerView.StageTimes times() {
-        return new ServerView.StageTimes(
-                queueMicros.view(), leaderMicros.view(), logMicros.view(), quorumMicros.view());
+    public StageTimes times() {
+        return new StageTimes(queueMicros.view(), leaderMicros.view(), logMicros.view(), quorumMicros.view());
     }
 
     /**
@@ -133,15 +137,10 @@ final class WriteStages {
             behindNanos = now;
             behind = monitor.view().stream()
                     .filter(member -> member.lagCount() > 0)
-                    .map(ServerView.MemberStatus::id)
+                    .map(MemberStatus::id)
                     .toList();
         }
         return behind;
-    }
-
-    /** Truncates a long path before it is logged or kept in memory in the list of recent slow writes. */
-    static String shortened(String path) {
-        return path.length() <= PATH_CHARS_MAX ? path : path.substring(0, PATH_CHARS_MAX) + "...";
     }
 
     /** Returns the path that a write changes; for a multi, the path of its first operation. */

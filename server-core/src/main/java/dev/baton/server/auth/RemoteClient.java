@@ -1,7 +1,6 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.auth;
 
 import dev.baton.data.AclId;
-import dev.baton.server.auth.IpAddress;
 import java.util.List;
 
 /**

@@ -1,13 +1,13 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.monitoring;
 
 import dev.baton.wire.op.OpCode;
 import org.jspecify.annotations.Nullable;
 
 /** The abbreviated operation names used in the output of four-letter commands. */
-final class OpAbbreviations {
+public final class OpAbbreviations {
     private OpAbbreviations() {}
 
-    static String of(@Nullable OpCode op) {
+    public static String of(@Nullable OpCode op) {
         if (op == null) {
             return "NA";
         }

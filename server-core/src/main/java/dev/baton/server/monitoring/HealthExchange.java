@@ -1,7 +1,8 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.monitoring;
 
 import dev.baton.server.health.Condition;
 import dev.baton.server.health.Presence;
+import dev.baton.server.zab.wire.SideMessage;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -53,21 +54,21 @@ final class HealthExchange {
         }
     }
 
-    private final ServerContext context;
+    private final MonitoredServer server;
 
     /** The last report from each peer, and the last one sent to it, on its current connection. */
     private final SortedMap<Long, SideMessage.Health> received = new TreeMap<>();
 
     private final SortedMap<Long, SideMessage.Health> sent = new TreeMap<>();
 
-    HealthExchange(ServerContext context) {
-        this.context = context;
+    HealthExchange(MonitoredServer server) {
+        this.server = server;
     }
 
     /** Sends a report unless the peer already has it. If the peer is congested, a later call sends it. */
     void send(long peer, SortedMap<Long, Long> states) {
         SideMessage.Health report = new SideMessage.Health(states);
-        if (!report.equals(sent.get(peer)) && context.offer(peer, report)) {
+        if (!report.equals(sent.get(peer)) && server.offer(peer, report)) {
             sent.put(peer, report);
         }
     }

@@ -1,10 +1,12 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.monitoring;
 
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.stats.MemberStats;
+import dev.baton.server.stats.MemberTimes;
+import dev.baton.server.stats.Summary;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.RoleChange;
-import dev.baton.server.zab.ZabMachine;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.ZabStatus;
 import dev.baton.server.zab.election.PeerState;
@@ -151,10 +153,8 @@ final class MemberCounters {
         ackMeters.values().forEach(meter -> meter.millis.reset());
     }
 
-    ServerView.MemberStats view(ZabMachine zab, long nowNanos) {
-        ZabStatus status = zab.status();
-        EnsembleConfig config = zab.ensembleConfig();
-        return new ServerView.MemberStats(
+    MemberStats view(ZabStatus status, EnsembleConfig config, long nowNanos) {
+        return new MemberStats(
                 config.voters().size(),
                 status.countLearners(
                         learner -> learner.serving() && !learner.observer() && !config.isVoter(learner.id())),
@@ -170,10 +170,10 @@ final class MemberCounters {
     }
 
     /** Returns the measured durations of this member's protocol steps. */
-    ServerView.MemberTimes times() {
-        SortedMap<Long, ServerView.Summary> acks = new TreeMap<>();
+    MemberTimes times() {
+        SortedMap<Long, Summary> acks = new TreeMap<>();
         ackMeters.forEach((voter, meter) -> acks.put(voter, meter.millis.view()));
-        return new ServerView.MemberTimes(
+        return new MemberTimes(
                 electionMillis.view(),
                 unavailableMillis.view(),
                 leaderUnavailableMillis.view(),

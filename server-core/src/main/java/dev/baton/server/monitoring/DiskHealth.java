@@ -1,15 +1,15 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.monitoring;
 
 import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Decides whether this server's disks are low on space or slow. All reports of these conditions are based on this
+ * Decides whether this server's disks are low on space, slow or hung. All reports of these conditions are based on this
  * class.
  */
-final class DiskHealth {
+public final class DiskHealth {
     /** How long a write must be pending for the disk to count as hung. This is the default {@code syncLimit}. */
-    static final long HUNG_NANOS = 10_000_000_000L;
+    private static final long HUNG_NANOS = 10_000_000_000L;
 
     /** How long the disk counts as slow after a single slow or stalled sync. */
     private static final long SLOW_NANOS = 60_000_000_000L;
@@ -23,11 +23,16 @@ final class DiskHealth {
      */
     private static final int SLUGGISH_SAMPLES = 18;
 
+    private final MonitoredServer server;
     private final SortedSet<String> lowDirectories = new TreeSet<>();
     private long slowUntilNanos = Long.MIN_VALUE;
     private int sluggishSamples;
 
-    void space(String directory, boolean low) {
+    DiskHealth(MonitoredServer server) {
+        this.server = server;
+    }
+
+    public void space(String directory, boolean low) {
         if (low) {
             lowDirectories.add(directory);
         } else {
@@ -35,8 +40,8 @@ final class DiskHealth {
         }
     }
 
-    void slowSync(long nowNanos) {
-        slowUntilNanos = nowNanos + SLOW_NANOS;
+    public void slowSync() {
+        slowUntilNanos = server.nowNanos() + SLOW_NANOS;
     }
 
     /** Records the 99th percentile of the recent syncs. */
@@ -54,7 +59,12 @@ final class DiskHealth {
         return !lowDirectories.isEmpty();
     }
 
-    boolean isSlow(long nowNanos) {
-        return nowNanos < slowUntilNanos || sluggishSamples == SLUGGISH_SAMPLES;
+    boolean isSlow() {
+        return server.nowNanos() < slowUntilNanos || sluggishSamples == SLUGGISH_SAMPLES;
+    }
+
+    /** Returns whether the disk has stopped completing writes, as opposed to being slow. */
+    public boolean isHung() {
+        return server.zabStatus().storageStalledNanos() >= HUNG_NANOS;
     }
 }

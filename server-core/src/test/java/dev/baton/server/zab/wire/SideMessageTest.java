@@ -1,4 +1,4 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.zab.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.monitoring;
 
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
@@ -20,14 +20,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Describes writes for the audit log. The descriptions contain neither data nor passwords. */
-final class AuditedWrites {
+public final class AuditedWrites {
     private AuditedWrites() {}
 
-    /** Reports a completed write to the audit log, if auditing is enabled. */
-    static void report(ServerOutbox out, long sessionId, Identities who, OpRequest write, ApplyResult result) {
-        if (!out.isAudited()) {
-            return;
-        }
+    /** Reports a completed write to the audit log. */
+    public static void report(
+            MonitoredServer server, long sessionId, Identities who, OpRequest write, ApplyResult result) {
         // All operations of a multi share these strings, which can be long.
         Author author = new Author(
                 sessionId,
@@ -38,7 +36,7 @@ final class AuditedWrites {
         for (OpRequest part : parts) {
             ServerEvents.AuditedWrite described = describe(author, part, ok);
             if (described != null) {
-                out.report(events -> events.writeAudited(described));
+                server.report(events -> events.writeAudited(described));
             }
         }
     }

@@ -1,4 +1,4 @@
-package dev.baton.server.statemachine;
+package dev.baton.server.zab.wire;
 
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.RoleChange;
@@ -99,7 +99,7 @@ public sealed interface SideMessage {
     }
 
     /**
-     * A member's metrics for one interval; see {@link Trends}.
+     * A member's metrics for one interval, for the trends that operators see.
      *
      * @param wallMillis the end of the interval, by that member's clock
      * @param requestCount the number of requests that it answered
@@ -140,7 +140,7 @@ public sealed interface SideMessage {
     }
 
     /**
-     * A member has changed state; see {@link Trends}.
+     * A member has changed state, for the trends that operators see.
      *
      * @param leader the leader of that member, or {@link RoleChange#NO_LEADER}
      */
