@@ -15,6 +15,8 @@ module dev.baton.recipes {
     exports dev.baton.recipes.group;
     exports dev.baton.recipes.internal.json to
             dev.baton.spring;
+    exports dev.baton.recipes.internal.starter to
+            dev.baton.spring;
     exports dev.baton.recipes.leader;
     exports dev.baton.recipes.lock;
     exports dev.baton.recipes.node;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.DataCodec;
-import dev.baton.client.internal.recipe.HandlerNotStartedException;
 import dev.baton.recipes.RecipeSuite;
+import dev.baton.recipes.internal.starter.HandlerNotStartedException;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.CapturedLog;
 import dev.baton.testing.harness.OnBackEnds;

@@ -87,6 +87,7 @@ class StarterArchitectureTest {
             "dev.baton.recipes.discovery",
             "dev.baton.recipes.group",
             "dev.baton.recipes.internal.json", // exported to the starter
+            "dev.baton.recipes.internal.starter", // exported to the starter
             "dev.baton.recipes.leader",
             "dev.baton.recipes.lock",
             "dev.baton.recipes.queue",

@@ -1,6 +1,6 @@
 package dev.baton.spring.discovery;
 
-import dev.baton.client.internal.recipe.ConnectFailures;
+import dev.baton.recipes.internal.starter.ConnectFailures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

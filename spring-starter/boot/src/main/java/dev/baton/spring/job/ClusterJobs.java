@@ -1,8 +1,8 @@
 package dev.baton.spring.job;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.internal.recipe.TracedHandler;
 import dev.baton.recipes.FencedLease;
+import dev.baton.recipes.internal.starter.TracedHandler;
 import dev.baton.recipes.scheduler.DistributedScheduler;
 import dev.baton.recipes.scheduler.JobContext;
 import dev.baton.recipes.scheduler.JobControl;

@@ -1,9 +1,9 @@
 package dev.baton.spring.queue;
 
 import dev.baton.client.DataCodec;
-import dev.baton.client.internal.recipe.HandlerNotStartedException;
-import dev.baton.client.internal.recipe.TracedHandler;
-import dev.baton.client.internal.recipe.TransactionalHandler;
+import dev.baton.recipes.internal.starter.HandlerNotStartedException;
+import dev.baton.recipes.internal.starter.TracedHandler;
+import dev.baton.recipes.internal.starter.TransactionalHandler;
 import dev.baton.recipes.queue.ItemHandler;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueueOptions;

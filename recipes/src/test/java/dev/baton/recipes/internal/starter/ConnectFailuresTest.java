@@ -1,4 +1,4 @@
-package dev.baton.client.internal.recipe;
+package dev.baton.recipes.internal.starter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;

@@ -1,4 +1,4 @@
-package dev.baton.client.internal.recipe;
+package dev.baton.recipes.internal.starter;
 
 import java.util.function.Consumer;
 
