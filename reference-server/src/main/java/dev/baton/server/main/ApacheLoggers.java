@@ -24,6 +24,7 @@ final class ApacheLoggers implements ConfigurationEventListener {
             "dev.baton.server.BatonServer",
             "dev.baton.server.main",
             "dev.baton.server.start",
+            "dev.baton.server.runtime",
             "dev.baton.server.heap",
             AuditLog.class.getName());
 

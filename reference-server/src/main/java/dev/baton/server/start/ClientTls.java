@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the TLS options for clients and creates the TLS material from them. */
-final class ClientTls {
+public final class ClientTls {
     private ClientTls() {}
 
     /**
@@ -70,7 +70,7 @@ final class ClientTls {
     }
 
     /** Returns whether a client on another machine can connect only with a trusted certificate. */
-    static boolean requiresCertificates(ServerOptions options, boolean plainPortOpen) {
+    public static boolean requiresCertificates(ServerOptions options, boolean plainPortOpen) {
         // A plaintext port on one address, usually the loopback, may be out of reach for callers of the admin port.
         boolean plainForAll =
                 plainPortOpen && OptionMapper.clientEndpoint(options).isEverywhere();

@@ -6,9 +6,6 @@
  *       part.
  *   <li>{@link dev.baton.server.start.PortChecks} and {@link dev.baton.server.start.DataChecks} check that this server
  *       may use the data directory, and {@link dev.baton.server.start.ActiveMembers} chooses its member list.
- *   <li>{@link dev.baton.server.start.LocalServerInfo} gives operators information about the process and its options.
- *   <li>{@link dev.baton.server.start.DynamicConfigWriter} and {@link dev.baton.server.start.AddressChangeHandler}
- *       react to a reconfiguration.
  * </ul>
  */
 @NullMarked

@@ -44,6 +44,7 @@ record PackageMap(String root) {
             "metrics",
             "internal",
             "options",
+            "runtime",
             "start");
 
     String[] all(List<String> names) {

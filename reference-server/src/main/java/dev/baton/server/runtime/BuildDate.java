@@ -1,4 +1,4 @@
-package dev.baton.server.start;
+package dev.baton.server.runtime;
 
 import java.io.IOException;
 import java.net.JarURLConnection;

@@ -1,4 +1,4 @@
-package dev.baton.server.start;
+package dev.baton.server.runtime;
 
 import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.net.ServerEventLoop;

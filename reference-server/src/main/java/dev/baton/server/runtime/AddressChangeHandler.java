@@ -1,4 +1,4 @@
-package dev.baton.server.start;
+package dev.baton.server.runtime;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
@@ -11,6 +11,7 @@ import dev.baton.server.net.peer.PeerNetwork;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
+import dev.baton.server.start.OptionMapper;
 import dev.baton.server.zab.EnsembleConfigChange;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,4 +1,4 @@
-package dev.baton.server.start;
+package dev.baton.server.runtime;
 
 import dev.baton.server.file.FileStorage;
 import dev.baton.server.net.admin.FileFacts;

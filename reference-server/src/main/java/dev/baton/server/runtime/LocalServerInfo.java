@@ -1,4 +1,4 @@
-package dev.baton.server.start;
+package dev.baton.server.runtime;
 
 import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.ensemble.EnsembleConfig;
@@ -24,6 +24,7 @@ import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOption;
 import dev.baton.server.options.ServerOptions;
+import dev.baton.server.start.ClientTls;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.stats.Summary;
 import dev.baton.server.storage.SnapshotReceiver;

@@ -1,4 +1,4 @@
-package dev.baton.server.start;
+package dev.baton.server.runtime;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
