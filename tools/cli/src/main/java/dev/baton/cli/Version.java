@@ -3,8 +3,11 @@ package dev.baton.cli;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 
 /** The version of the command-line tool. */
@@ -23,5 +26,25 @@ public final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {
         return new String[] {"baton " + text()};
+    }
+
+    /** Prints the version of this program. */
+    @Command(
+            name = "version",
+            description = "Prints the version of this tool.",
+            footer = {"", "Example:", "  baton version"})
+    public static final class Show implements Callable<Integer> {
+        private final BatonCommand baton;
+
+        public Show(BatonCommand baton) {
+            this.baton = baton;
+        }
+
+        @Override
+        public Integer call() {
+            String version = text();
+            baton.printer().print("Baton CLI version: " + version, Map.of("version", version));
+            return ExitCode.OK;
+        }
     }
 }

@@ -7,6 +7,7 @@ import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_DESCRIPTION
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.Commands;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.Version;
 import dev.baton.cli.backup.AtCommand;
 import dev.baton.cli.backup.BackupCommand;
 import dev.baton.cli.backup.InitCommand;
@@ -24,11 +25,11 @@ import dev.baton.cli.member.RestartCommand;
 import dev.baton.cli.queue.QueuesCommand;
 import dev.baton.cli.session.KickCommand;
 import dev.baton.cli.session.SessionsCommand;
+import dev.baton.cli.settings.SettingsCommand;
 import dev.baton.cli.shell.CompletionCommand;
 import dev.baton.cli.shell.ShellCommand;
 import dev.baton.cli.status.MetricsCommand;
 import dev.baton.cli.status.StatusCommand;
-import dev.baton.cli.store.SettingsCommand;
 import dev.baton.cli.znode.DigestCommand;
 import dev.baton.cli.znode.DiskUsageCommand;
 import dev.baton.cli.znode.Ensemble;
@@ -127,7 +128,7 @@ final class CommandTable implements Commands {
         group("About this tool");
         add("completion", CompletionCommand::new);
         add("complete", baton -> new CompletionCommand.Complete(baton, this));
-        add("version", Ensemble.ShowVersion::new);
+        add("version", Version.Show::new);
     }
 
     private void group(String title) {

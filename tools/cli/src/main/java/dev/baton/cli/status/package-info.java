@@ -1,4 +1,4 @@
-/** The {@code baton status} command. */
+/** The {@code baton status} and {@code baton metrics} commands. */
 @NullMarked
 package dev.baton.cli.status;
 

@@ -3,7 +3,6 @@ package dev.baton.cli.znode;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
-import dev.baton.cli.Version;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
@@ -19,14 +18,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The zkCli commands {@code config}, {@code reconfig}, {@code version}, {@code whoami} and {@code addauth}. */
+/** The zkCli commands {@code config}, {@code reconfig}, {@code whoami} and {@code addauth}. */
 public final class Ensemble {
     private Ensemble() {}
 
@@ -156,26 +154,6 @@ public final class Ensemble {
             } catch (IOException e) {
                 throw new CommandException(ExitCode.USAGE, "Cannot read " + file + ": " + e.getMessage());
             }
-        }
-    }
-
-    /** Prints the version of this program. */
-    @Command(
-            name = "version",
-            description = "Prints the version of this tool.",
-            footer = {"", "Example:", "  baton version"})
-    public static final class ShowVersion implements Callable<Integer> {
-        private final BatonCommand baton;
-
-        public ShowVersion(BatonCommand baton) {
-            this.baton = baton;
-        }
-
-        @Override
-        public Integer call() {
-            String version = Version.text();
-            baton.printer().print("Baton CLI version: " + version, Map.of("version", version));
-            return ExitCode.OK;
         }
     }
 

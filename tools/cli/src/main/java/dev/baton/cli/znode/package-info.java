@@ -1,4 +1,4 @@
-/** The commands of ZooKeeper's shell, which read and change znodes. */
+/** The commands for znodes and their ACLs, and the other commands of ZooKeeper's shell that need a session. */
 @NullMarked
 package dev.baton.cli.znode;
 

@@ -1,4 +1,4 @@
-package dev.baton.cli.store;
+package dev.baton.cli.settings;
 
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;

@@ -1,4 +1,4 @@
-package dev.baton.cli.store;
+package dev.baton.cli.settings;
 
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
