@@ -39,7 +39,7 @@ class BurstIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(simulated = false)
-    void anAcknowledgementAndAReleaseOvertakeTheWaitingCalls(BackEnd kind) throws Exception {
+    void anAcknowledgmentAndAReleaseOvertakeTheWaitingCalls(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, LONG_SESSION).withTimeout(LIMIT);
         WorkQueue<String> queue = closing(WorkQueue.on(client, path + "/queue", DataCodec.utf8()));

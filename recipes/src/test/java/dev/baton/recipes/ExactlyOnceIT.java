@@ -153,7 +153,7 @@ class ExactlyOnceIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(calm = true, simulated = false)
-    void removalsAndAcknowledgementsReportTheirSuccess(BackEnd kind) throws Exception {
+    void removalsAndAcknowledgmentsReportTheirSuccess(BackEnd kind) throws Exception {
         connect(kind);
         WorkQueue<String> producer = queueOf(other);
         List<String> ids = producer.putAll(List.of("a", "b"));

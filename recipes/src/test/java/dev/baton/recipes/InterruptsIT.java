@@ -201,7 +201,7 @@ class InterruptsIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(calm = true)
-    void anItemWhoseAcknowledgementFailsIsReleased(BackEnd on) throws Exception {
+    void anItemWhoseAcknowledgmentFailsIsReleased(BackEnd on) throws Exception {
         BatonClient client = client(on);
         WorkQueue<String> queue = closing(WorkQueue.on(client, path, DataCodec.utf8()));
         queue.put("item");

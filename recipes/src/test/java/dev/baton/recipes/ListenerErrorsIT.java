@@ -9,7 +9,7 @@ import dev.baton.client.ClientOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.client.cache.TreeCache;
 import dev.baton.data.Acl;
-import dev.baton.recipes.config.Acknowledgements;
+import dev.baton.recipes.config.Acknowledgments;
 import dev.baton.recipes.config.ConfigRefusedException;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
@@ -108,7 +108,7 @@ class ListenerErrorsIT extends RecipeSuite {
         closing(store.subscribe(
                 "one", version -> failIf(version.values().get("key").equals("bad"))));
         ConfigVersion bad = store.publish(publication("bad"));
-        Acknowledgements said = get(store.awaitAppliedAsync(bad.number(), 0, LIMIT));
+        Acknowledgments said = get(store.awaitAppliedAsync(bad.number(), 0, LIMIT));
         await("its word")
                 .atMost(LIMIT)
                 .until(() -> !get(store.awaitAppliedAsync(bad.number(), 0, LIMIT))

@@ -113,7 +113,7 @@ class RecreatedZnodeIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(calm = true)
-    void anAcknowledgementLeavesANewItemWithTheSameName(BackEnd on) throws Exception {
+    void anAcknowledgmentLeavesANewItemWithTheSameName(BackEnd on) throws Exception {
         BatonClient client = client(on);
         WorkQueue<String> producer = closing(WorkQueue.on(observer(on), path, DataCodec.utf8()));
         producer.put("old");

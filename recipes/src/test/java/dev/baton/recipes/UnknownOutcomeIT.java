@@ -57,7 +57,7 @@ class UnknownOutcomeIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(simulated = false)
-    void anAcknowledgementIsUnknownIfTheClientClosesBeforeItCanCheck(BackEnd kind) throws Exception {
+    void anAcknowledgmentIsUnknownIfTheClientClosesBeforeItCanCheck(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = connected(link);
         WorkQueue<String> direct = closing(WorkQueue.on(client(kind), path, DataCodec.utf8()));

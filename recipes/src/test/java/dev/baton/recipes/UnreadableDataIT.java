@@ -113,7 +113,7 @@ class UnreadableDataIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(simulated = false)
-    void anUnreadableAcknowledgementIsNotASuccess(BackEnd on) throws Exception {
+    void anUnreadableAcknowledgmentIsNotASuccess(BackEnd on) throws Exception {
         BatonClient owner = owner(on);
         ConfigStore store = ConfigStore.on(client(on), path);
         long first = store.publish(ConfigUpdate.of(Map.of("pool", "10"), "ann", "start"))
@@ -127,7 +127,7 @@ class UnreadableDataIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(simulated = false)
-    void unreadableAcknowledgementsAreNotReportedAsNone(BackEnd on) throws Exception {
+    void unreadableAcknowledgmentsAreNotReportedAsNone(BackEnd on) throws Exception {
         owner(on).create(path + "/acks", null);
         ConfigStore store = ConfigStore.on(client(on), path);
         long first = store.publish(ConfigUpdate.of(Map.of("pool", "10"), "ann", "start"))

@@ -165,17 +165,17 @@ public final class ConfigStore {
      *
      * @param number the number of the active version
      * @param fraction from 0 to 1; at least one instance must be subscribed
-     * @return the latest acknowledgements. If the timeout expired first, {@link Acknowledgements#isApplied} is false
+     * @return the latest acknowledgments. If the timeout expired first, {@link Acknowledgments#isApplied} is false
      * @throws ConfigRefusedException if the version is not active, or is replaced during the wait
-     * @throws dev.baton.client.error.NoAuthException if this client lacks permission to read all acknowledgements
+     * @throws dev.baton.client.error.NoAuthException if this client lacks permission to read all acknowledgments
      */
-    public Acknowledgements awaitApplied(long number, double fraction, Duration timeout) throws InterruptedException {
+    public Acknowledgments awaitApplied(long number, double fraction, Duration timeout) throws InterruptedException {
         return updater.context().await(() -> awaitAppliedAsync(number, fraction, timeout));
     }
 
     /** Asynchronous version of {@link #awaitApplied}. */
     @CheckReturnValue
-    public CompletableFuture<Acknowledgements> awaitAppliedAsync(long number, double fraction, Duration timeout) {
+    public CompletableFuture<Acknowledgments> awaitAppliedAsync(long number, double fraction, Duration timeout) {
         Arguments.atLeast("version number", number, 0);
         Arguments.fraction("fraction", fraction);
         Arguments.positive(timeout);
@@ -183,8 +183,8 @@ public final class ConfigStore {
         return context.callNow(() -> Waits.whenRoom(
                 context,
                 timeout,
-                left -> AcknowledgementWait.start(updater, number, fraction, left),
-                () -> new Acknowledgements(number, List.of())));
+                left -> AcknowledgmentWait.start(updater, number, fraction, left),
+                () -> new Acknowledgments(number, List.of())));
     }
 
     /** Returns a view that tracks the active version until it is closed. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>If the ensemble is unreachable at startup</b>, the subscriber applies the version saved in the file, if
  *       there is one. The file never contains a version that could not be applied.
  *   <li><b>If versions arrive in quick succession</b>, the subscriber skips those that have already been superseded.
- *   <li><b>If another instance with the same id starts</b>, it replaces this one in the acknowledgements.
+ *   <li><b>If another instance with the same id starts</b>, it replaces this one in the acknowledgments.
  *   <li><b>If the subscriber or the client is closed</b>, a running applier is not interrupted, because that could
  *       leave a version half applied. Closing the client waits for it, up to the close timeout.
  * </ul>
@@ -44,8 +44,8 @@ public final class ConfigSubscriber implements AutoCloseable {
 
     ConfigSubscriber(ConfigUpdater updater, String instanceId, @Nullable Path lastKnown, ConfigApplier applier) {
         this.instanceId = Arguments.name("instance id", instanceId);
-        String path = ZnodePath.child(updater.acknowledgements(), instanceId);
-        byte[] noVersion = AcknowledgementJson.write(new Acknowledgement(instanceId, 0, true, ""));
+        String path = ZnodePath.child(updater.acknowledgments(), instanceId);
+        byte[] noVersion = AcknowledgmentJson.write(new Acknowledgment(instanceId, 0, true, ""));
         this.node = EphemeralNode.of(updater.client(), path, noVersion, true, new MaintainedNode.Listener() {})
                 .start();
         this.view = new ConfigView(updater, lastKnown, false);
@@ -64,21 +64,21 @@ public final class ConfigSubscriber implements AutoCloseable {
     }
 
     private void apply(ConfigApplier applier, ConfigVersion version) {
-        Acknowledgement answer;
+        Acknowledgment answer;
         try {
             applier.apply(version);
             applied = version;
             view.save(version);
-            answer = new Acknowledgement(instanceId, version.number(), true, "");
+            answer = new Acknowledgment(instanceId, version.number(), true, "");
         } catch (Throwable e) {
             LOG.warn("an instance failed to apply a version instance={} number={}", instanceId, version.number(), e);
             String message = String.valueOf(e);
-            // Truncate the message. The server would reject an oversized acknowledgement, and the publisher would keep
+            // Truncate the message. The server would reject an oversized acknowledgment, and the publisher would keep
             // waiting for this instance.
             message = message.substring(0, Math.min(MESSAGE_CHARS_MAX, message.length()));
-            answer = new Acknowledgement(instanceId, version.number(), false, message);
+            answer = new Acknowledgment(instanceId, version.number(), false, message);
         }
-        byte[] json = AcknowledgementJson.write(answer);
+        byte[] json = AcknowledgmentJson.write(answer);
         view.context().execute(() -> {
             // The result can be ignored, because a rejected write is already logged as a warning.
             var unused = node.updateAsync(json);
@@ -86,7 +86,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     }
 
     /**
-     * Returns a future that completes once this instance appears in the acknowledgements, or fails if the server rejects its
+     * Returns a future that completes once this instance appears in the acknowledgments, or fails if the server rejects its
      * znode or the client is closed.
      */
     @CheckReturnValue

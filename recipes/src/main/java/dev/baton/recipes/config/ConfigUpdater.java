@@ -83,7 +83,7 @@ final class ConfigUpdater {
         return history;
     }
 
-    String acknowledgements() {
+    String acknowledgments() {
         return ZnodePath.child(path, "acks");
     }
 

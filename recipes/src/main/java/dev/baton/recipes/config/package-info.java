@@ -6,7 +6,7 @@
  * <p>With a {@link dev.baton.recipes.config.ConfigSubscriber}, an instance also reports whether it has applied a version.
  *
  * <p>{@code <path>/current} stores the active version, and {@code <path>/versions/<number>} the history.
- * {@code <path>/acks/<instance>} stores an instance's acknowledgement. A version is one JSON object and must fit into
+ * {@code <path>/acks/<instance>} stores an instance's acknowledgment. A version is one JSON object and must fit into
  * one znode.
  */
 @NullMarked

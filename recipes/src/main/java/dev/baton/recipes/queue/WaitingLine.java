@@ -427,9 +427,9 @@ final class WaitingLine {
     }
 
     /**
-     * Returns how many tickets an acknowledgement creates. A call that has to wait for its ticket needs two round trips.
+     * Returns how many tickets an acknowledgment creates. A call that has to wait for its ticket needs two round trips.
      * So while this client works off a contended backlog, it stays ahead with spare tickets: the call uses an existing
-     * one, and the acknowledgement replaces it.
+     * one, and the acknowledgment replaces it.
      */
     private int ticketsToCarry(int calls) {
         if (closed || isInFuture(disabledUntil)) {
@@ -443,7 +443,7 @@ final class WaitingLine {
         // handlers that return before it would be deleted.
         if (contended && free >= tickets.size() + BACKLOG_MIN && isInFuture(quickUntil)) {
             lingering = false;
-            // Each acknowledgement in flight is replacing a spare, even if its call has not begun yet.
+            // Each acknowledgment in flight is replacing a spare, even if its call has not begun yet.
             if (spares > creating || spares >= OWN_TICKETS_MAX) {
                 return 1;
             }

@@ -223,14 +223,14 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     /**
      * Acknowledges the item, atomically removing it and its claim from the queue. Call this only once. It works even if
      * the thread's interrupt status is set, and leaves it set; an interrupt during the call only stops the wait for the
-     * reply. If the acknowledgement fails, the item is released.
+     * reply. If the acknowledgment fails, the item is released.
      *
      * <p>In a transaction of a Spring {@code @QueueListener}, this method returns immediately. The item is acknowledged
      * when the listener ends, if the transaction has committed; otherwise the attempt has failed. Do not acknowledge
      * before a listener's transaction begins, because it could then no longer commit.
      *
      * @throws LockLostException if this client no longer holds the item. Another consumer will get it, unless the
-     *     exception's {@code applied()} is {@code UNKNOWN} and the acknowledgement has succeeded after all
+     *     exception's {@code applied()} is {@code UNKNOWN} and the acknowledgment has succeeded after all
      */
     public void ack() {
         context.awaitDespiteInterrupt("ack", path, this::ackAsync);
@@ -249,17 +249,17 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Returns whether the application's own acknowledgement has removed the item from the queue. */
+    /** Returns whether the application's own acknowledgment has removed the item from the queue. */
     boolean isAcknowledged() {
         return acknowledged;
     }
 
-    /** Defers an acknowledgement in the handler's transactions, until {@link #endDeferral}. */
+    /** Defers an acknowledgment in the handler's transactions, until {@link #endDeferral}. */
     void beginDeferral(TransactionalHandler transactional) {
         handler = transactional;
     }
 
-    /** Returns null unless an acknowledgement was deferred, and otherwise whether its transaction has committed. */
+    /** Returns null unless an acknowledgment was deferred, and otherwise whether its transaction has committed. */
     @Nullable
     BooleanSupplier endDeferral() {
         BooleanSupplier committed = deferredAck;

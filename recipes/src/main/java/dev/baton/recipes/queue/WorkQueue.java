@@ -38,7 +38,7 @@ import java.util.function.Consumer;
  *       about N items. A released or retried item keeps its place.
  *   <li><b>If a consumer loses its connection</b>, it keeps its items as long as its session is alive; see
  *       {@link WorkItem#isHeld()}.
- *   <li><b>If a consumer's session expires</b>, other consumers get its items, and its acknowledgements fail with
+ *   <li><b>If a consumer's session expires</b>, other consumers get its items, and its acknowledgments fail with
  *       {@link dev.baton.recipes.LockLostException}.
  *   <li><b>If a consumer crashes</b> or loses its session, the attempt counts for every item that it held. A client
  *       holds at most one such item at a time, across all its queues. Meanwhile it skips the rest of them, and takes

@@ -58,7 +58,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
      * How a thread's item leaves this consumer.
      *
      * @param settled completes when the item is settled or released, and never fails
-     * @param overlaps whether the next item may be claimed before that. Only an acknowledgement allows it, because after
+     * @param overlaps whether the next item may be claimed before that. Only an acknowledgment allows it, because after
      *     a failure or a release, the same item may be the next one
      */
     private record Outcome(CompletableFuture<Void> settled, boolean overlaps) {
@@ -146,7 +146,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
     }
 
     /**
-     * Takes an item once the previous one is settled, or in the same round trip as its acknowledgement. Returns null if
+     * Takes an item once the previous one is settled, or in the same round trip as its acknowledgment. Returns null if
      * that fails or the consumer is closed.
      */
     private <T> @Nullable WorkItem<T> takeAfter(Outcome previous, ItemDispatcher<T> source)
@@ -217,7 +217,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
             failure = new IllegalStateException("the item was acknowledged in a transaction that did not commit");
         }
         // A handler that returns after isHeld() was false has probably given up. If the session has survived, an
-        // acknowledgement would succeed, and the rest of the work would never be done.
+        // acknowledgment would succeed, and the rest of the work would never be done.
         boolean gaveUp = failure == null && item.hasReportedLapse();
         if ((cutShort || gaveUp) && !item.hasEnded()) {
             LOG.info(
@@ -255,7 +255,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
                     || client.state().isFinal()) {
                 return false;
             }
-            // Replies arrive in order, so the previous acknowledgement is still open only if it had to be retried.
+            // Replies arrive in order, so the previous acknowledgment is still open only if it had to be retried.
             boolean hasLease = item.hasLeaseForHandler();
             if (hasLease && previous.settled().isDone()) {
                 return true;

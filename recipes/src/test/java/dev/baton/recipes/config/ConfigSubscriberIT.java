@@ -95,10 +95,10 @@ class ConfigSubscriberIT extends RecipeSuite {
         get(closing(store.subscribe("quick", version -> {})).joined());
         client.create(path + "/acks/silent", bytes("{\"number\":0}"));
         long number = store.publish(update("one")).number();
-        CompletableFuture<Acknowledgements> all = store.awaitAppliedAsync(number, 1, LIMIT);
+        CompletableFuture<Acknowledgments> all = store.awaitAppliedAsync(number, 1, LIMIT);
 
-        Acknowledgements half = store.awaitApplied(number, 0.5, LIMIT);
-        assertThat(half.applied()).extracting(Acknowledgement::instanceId).containsExactly("quick");
+        Acknowledgments half = store.awaitApplied(number, 0.5, LIMIT);
+        assertThat(half.applied()).extracting(Acknowledgment::instanceId).containsExactly("quick");
         assertThat(half.isApplied(1)).isFalse();
 
         store.publish(update("two"));
@@ -139,7 +139,7 @@ class ConfigSubscriberIT extends RecipeSuite {
         assertThat(after.subscriber.joined()).isNotDone();
         dead.heal();
         get(after.subscriber.joined());
-        await("its acknowledgement")
+        await("its acknowledgment")
                 .atMost(LIMIT)
                 .until(() -> get(store.awaitAppliedAsync(bad.number(), 0, LIMIT))
                                 .failed()

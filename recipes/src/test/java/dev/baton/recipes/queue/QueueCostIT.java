@@ -71,10 +71,10 @@ class QueueCostIT extends RecipeSuite {
         assertThat(writes.get() / (double) ITEMS).isBetween(2.0, 3.5);
     }
 
-    /** The next call begins before the acknowledgement has brought its ticket, and must not create another one. */
+    /** The next call begins before the acknowledgment has brought its ticket, and must not create another one. */
     @ParameterizedTest
     @OnBackEnds(simulated = false)
-    void onANearlyEmptyQueueAnItemCostsItsClaimAndItsAcknowledgement(BackEnd kind) throws Exception {
+    void onANearlyEmptyQueueAnItemCostsItsClaimAndItsAcknowledgment(BackEnd kind) throws Exception {
         int items = 20;
         WorkQueue<String> producer = WorkQueue.on(observer(kind), path, DataCodec.utf8());
         Semaphore handled = new Semaphore(0);

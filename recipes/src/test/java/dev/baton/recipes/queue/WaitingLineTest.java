@@ -343,7 +343,7 @@ class WaitingLineTest {
     }
 
     @Test
-    void inAContendedQueueTheAcknowledgementBringsTheNextTicket() {
+    void inAContendedQueueTheAcknowledgmentBringsTheNextTicket() {
         put("a", "b");
         endsClaim("a");
         assertThat(line.nextTurn(1)).isNull();
@@ -354,7 +354,7 @@ class WaitingLineTest {
     }
 
     @Test
-    void aCallWaitsForTheTicketThatItsAcknowledgementBrings() {
+    void aCallWaitsForTheTicketThatItsAcknowledgmentBrings() {
         var unused = line.joinWith(prefixes -> new CompletableFuture<>(), 0);
         put("a", "b");
 
@@ -382,7 +382,7 @@ class WaitingLineTest {
     }
 
     @Test
-    void acknowledgementsThatOverlapDoNotCountOnTheSameSpareTicket() {
+    void acknowledgmentsThatOverlapDoNotCountOnTheSameSpareTicket() {
         contendFor(100);
         acknowledge();
         claim();

@@ -254,7 +254,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds
-    void closeWaitsForAnAcknowledgementInFlight(BackEnd kind) throws Exception {
+    void closeWaitsForAnAcknowledgmentInFlight(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         WorkQueue<byte[]> producer = WorkQueue.on(observer(kind), path, DataCodec.bytes());
         producer.put(bytes("only"));
@@ -288,7 +288,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(calm = true)
-    void theNextClaimIsSentWithTheAcknowledgementAndCostsNoAttemptIfBothRepliesAreLost(BackEnd kind) throws Exception {
+    void theNextClaimIsSentWithTheAcknowledgmentAndCostsNoAttemptIfBothRepliesAreLost(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         Queue<String> processed = new ConcurrentLinkedQueue<>();
         consumeUntilRepliesStop(kind, link, processed);
@@ -303,7 +303,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(calm = true)
-    void closeGivesBackTheItemThatWasClaimedWithTheAcknowledgement(BackEnd kind) throws Exception {
+    void closeGivesBackTheItemThatWasClaimedWithTheAcknowledgment(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         Queue<String> processed = new ConcurrentLinkedQueue<>();
         CompletableFuture<Void> closed =
@@ -322,7 +322,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(calm = true)
-    void noHandlerStartsBeforeALostAcknowledgementHasBeenRepeated(BackEnd kind) throws Exception {
+    void noHandlerStartsBeforeALostAcknowledgmentHasBeenRepeated(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, LONG_SESSION);
         WorkQueue<byte[]> producer = WorkQueue.on(observer(kind), path, DataCodec.bytes());
@@ -383,7 +383,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(calm = true)
-    void anInterruptedHandlerGetsNoAcknowledgementHoweverItEnds(BackEnd kind) throws Exception {
+    void anInterruptedHandlerGetsNoAcknowledgmentHoweverItEnds(BackEnd kind) throws Exception {
         WorkQueue<String> survivor = closing(WorkQueue.on(observer(kind), path, DataCodec.utf8()));
         for (boolean closesClient : List.of(false, true)) {
             List<String> reactions = List.of("restore the flag", "swallow", "wrap");

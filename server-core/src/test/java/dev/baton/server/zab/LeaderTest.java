@@ -279,11 +279,11 @@ class LeaderTest {
     }
 
     /**
-     * The leader ignores acknowledgements of another epoch, or of entries that it never sent, and closes the
+     * The leader ignores acknowledgments of another epoch, or of entries that it never sent, and closes the
      * connection.
      */
     @Test
-    void strangeAcknowledgementsAreNotCounted() {
+    void strangeAcknowledgmentsAreNotCounted() {
         ZabProbe probe = new ZabProbe(3, 3, ZabProbe.firstStart()).serving(1, 2);
         probe.propose(1).forget();
         probe.from(1, new PeerMessage.Ack(E1 + 2));
@@ -590,8 +590,8 @@ class LeaderTest {
 
     /**
      * A snapshot replaces everything that the learner had. It must contain all entries that were committed with the
-     * learner's acknowledgement. Otherwise a crash before the later entries are durable would undo that
-     * acknowledgement.
+     * learner's acknowledgment. Otherwise a crash before the later entries are durable would undo that
+     * acknowledgment.
      */
     @Test
     void aSnapshotHasTheWholeHistoryThatTheEpochBeginsWith() {

@@ -36,7 +36,7 @@ class ReadyTest {
     }
 
     @Test
-    void anAcknowledgementForAClosedConnectionDoesNotReachTheNextOne() {
+    void anAcknowledgmentForAClosedConnectionDoesNotReachTheNextOne() {
         ready.addAfter(5, ack(1, 1));
         ready.addAfter(5, ack(2, 1));
         ready.forget(1);

@@ -255,7 +255,7 @@ class ReconfigurationTest {
         assertThat(probe.zab.status().isReconfiguring()).isFalse();
     }
 
-    /** Removed members still receive and acknowledge everything, but their acknowledgements no longer count. */
+    /** Removed members still receive and acknowledge everything, but their acknowledgments no longer count. */
     @Test
     void whoLeftDecidesNothing() {
         ZabProbe probe =

@@ -213,7 +213,7 @@ public final class History {
         List<Violation> violations = new ArrayList<>();
         violations.addAll(find(all, Set.of(Kind.CHANGE), FencingCheck::check));
         violations.addAll(find(all, Set.of(Kind.WRITE, Kind.READ), RegisterCheck::check));
-        violations.addAll(find(all, Set.of(Kind.ADD, Kind.READ_ALL), AcknowledgementCheck::check));
+        violations.addAll(find(all, Set.of(Kind.ADD, Kind.READ_ALL), AcknowledgmentCheck::check));
         violations.addAll(find(all, Set.of(Kind.LEAD), LeaderCheck::check));
         if (!violations.isEmpty()) {
             throw new AssertionError(

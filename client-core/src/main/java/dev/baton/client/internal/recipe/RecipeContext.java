@@ -313,7 +313,7 @@ public final class RecipeContext {
 
     /**
      * Starts a call like {@link #call(Supplier, Consumer)}, but without waiting for room. Use it for releases,
-     * acknowledgements and cleanup, and for work that sends no requests or waits for room by itself. The work starts
+     * acknowledgments and cleanup, and for work that sends no requests or waits for room by itself. The work starts
      * even if the call is cancelled, so work that must always finish should return a copy of its future.
      */
     public <T> CompletableFuture<T> callNow(Supplier<CompletableFuture<T>> work, Consumer<? super T> undo) {
@@ -529,7 +529,7 @@ public final class RecipeContext {
     }
 
     /**
-     * Blocks like {@link #awaitWrite}, for a call that finishes earlier work, such as an acknowledgement. If the
+     * Blocks like {@link #awaitWrite}, for a call that finishes earlier work, such as an acknowledgment. If the
      * interrupt flag is already set, the call is still made and the flag stays set.
      */
     public <T> T awaitDespiteInterrupt(String operation, String path, Supplier<CompletableFuture<T>> call) {

@@ -2,7 +2,7 @@ package dev.baton.samples.recipes;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
-import dev.baton.recipes.config.Acknowledgements;
+import dev.baton.recipes.config.Acknowledgments;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigSubscriber;
 import dev.baton.recipes.config.ConfigType;
@@ -64,7 +64,7 @@ final class ConfigExamples {
         ConfigSubscriber subscriber = store.subscribe("pod-7", version -> apply(version.values())); // on each instance
 
         ConfigVersion next = store.publish(ConfigUpdate.of(Map.of("tax", "7"), "ann", "holidays"));
-        Acknowledgements answers = store.awaitApplied(next.number(), 1.0, Duration.ofSeconds(10)); // 1.0: all instances
+        Acknowledgments answers = store.awaitApplied(next.number(), 1.0, Duration.ofSeconds(10)); // 1.0: all instances
         answers.failed().forEach(one -> System.out.println(one.instanceId() + ": " + one.message()));
         // end::subscribe[]
         subscriber.close();

@@ -190,10 +190,10 @@ interface FollowedSource extends AutoCloseable {
             try {
                 refresh.get().join();
             } catch (CompletionException e) {
-                // The acknowledgement is final, so a later refresh must not apply this version after all.
+                // The acknowledgment is final, so a later refresh must not apply this version after all.
                 latest = UNKNOWN;
                 // A refresh is cancelled when the application shuts down, which is no refusal. It does not matter that
-                // the version gets acknowledged, since the acknowledgement disappears with the application.
+                // the version gets acknowledged, since the acknowledgment disappears with the application.
                 if (!(e.getCause() instanceof CancellationException)) {
                     throw e.getCause() instanceof RefusedChangeException refused ? refused : e;
                 }

@@ -36,7 +36,7 @@ final class RefusedChangeException extends RuntimeException {
         return List.of(prefix + (root.getMessage() != null ? root.getMessage() : root));
     }
 
-    /** Returns only the reason, since an acknowledgement shows this text to the publisher. */
+    /** Returns only the reason, since an acknowledgment shows this text to the publisher. */
     @Override
     @SuppressWarnings("OverrideThrowableToString")
     public String toString() {

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
-import dev.baton.recipes.config.Acknowledgements;
+import dev.baton.recipes.config.Acknowledgments;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
 import dev.baton.recipes.config.ConfigVersion;
@@ -224,7 +224,7 @@ class ConfigImportTest {
                 last = store.publish(tax(i));
                 pace(begunNanos, i);
             }
-            Acknowledgements all = store.awaitApplied(last.number(), 1, PATIENCE);
+            Acknowledgments all = store.awaitApplied(last.number(), 1, PATIENCE);
             Duration taken = Duration.ofNanos(System.nanoTime() - begunNanos);
             assertThat(all.applied())
                     .singleElement()

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.config.Acknowledgement;
+import dev.baton.recipes.config.Acknowledgment;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
 import dev.baton.spring.TestServer;
@@ -293,7 +293,7 @@ class RefusedVersionTest {
     }
 
     /** Publishes a version and returns the answer of the only instance. */
-    private static Acknowledgement answerTo(String path, Map<String, String> values) {
+    private static Acknowledgment answerTo(String path, Map<String, String> values) {
         long number = publish(path, values);
         return await().atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(10))
@@ -346,7 +346,7 @@ class RefusedVersionTest {
         assertThat(answerTo("/shared", GOOD).applied()).isTrue();
         SEEN.clear();
 
-        Acknowledgement answer = answerTo("/shared", inYen(key, value));
+        Acknowledgment answer = answerTo("/shared", inYen(key, value));
 
         assertThat(answer.applied()).isFalse();
         assertThat(answer.message()).startsWith(reason);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.config.Acknowledgement;
+import dev.baton.recipes.config.Acknowledgment;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
 import dev.baton.recipes.scheduler.JobContext;
@@ -188,7 +188,7 @@ class JobRefreshTest {
         return store.publish(ConfigUpdate.replaceAll(published, "ann", "test")).number();
     }
 
-    private Acknowledgement answerTo(Map<String, String> values) {
+    private Acknowledgment answerTo(Map<String, String> values) {
         long number = publish(values);
         return soon().ignoreException(IndexOutOfBoundsException.class)
                 .until(() -> store.awaitApplied(number, 0, PATIENCE).all().get(0), one -> one.number() == number);

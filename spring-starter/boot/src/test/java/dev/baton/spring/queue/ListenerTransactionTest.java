@@ -159,7 +159,7 @@ class ListenerTransactionTest {
                 ship(status -> {});
                 item.ack();
                 if (item.isHeld()) {
-                    ship(status -> {}); // fails the test, since the acknowledgement must not wait here
+                    ship(status -> {}); // fails the test, since the acknowledgment must not wait here
                 }
             }
             case ACKS_AND_THROWS ->

@@ -5,8 +5,8 @@ import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.output.Printer;
 import dev.baton.client.error.BatonException;
-import dev.baton.recipes.config.Acknowledgement;
-import dev.baton.recipes.config.Acknowledgements;
+import dev.baton.recipes.config.Acknowledgment;
+import dev.baton.recipes.config.Acknowledgments;
 import dev.baton.recipes.config.ConfigRefusedException;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
@@ -57,7 +57,7 @@ final class Publication {
         long number = publish.apply(store.withValidator(next -> previous.set(store.current())))
                 .number();
         String published = "Published version " + number + " of " + path + ".";
-        Optional<Acknowledgements> answers = wait ? await(number) : Optional.empty();
+        Optional<Acknowledgments> answers = wait ? await(number) : Optional.empty();
         if (answers.isEmpty()) {
             baton.printer().print(published, Map.of("version", number));
             return ExitCode.OK;
@@ -85,13 +85,13 @@ final class Publication {
      * Waits until all instances have accepted a version, one has refused it, or the time is up. Returns empty, after
      * saying why, if their answers cannot be read.
      */
-    private Optional<Acknowledgements> await(long number) throws InterruptedException {
+    private Optional<Acknowledgments> await(long number) throws InterruptedException {
         Duration timeout = baton.timeout(WAIT);
         long begun = System.nanoTime();
         baton.progress().begin("Waiting for the instances to accept version " + number);
         try {
             while (true) {
-                Acknowledgements answers = store.awaitApplied(number, 1, POLL_INTERVAL);
+                Acknowledgments answers = store.awaitApplied(number, 1, POLL_INTERVAL);
                 Duration waited = Duration.ofNanos(System.nanoTime() - begun);
                 boolean nobody = answers.all().isEmpty() && (number > 1 || waited.compareTo(SUBSCRIPTION_TIME) >= 0);
                 if (nobody) {
@@ -136,8 +136,8 @@ final class Publication {
     }
 
     /** Says how many instances have refused a version and why, or returns empty if none has. */
-    static Optional<String> refusals(Acknowledgements answers) {
-        List<Acknowledgement> failed = answers.failed();
+    static Optional<String> refusals(Acknowledgments answers) {
+        List<Acknowledgment> failed = answers.failed();
         if (failed.isEmpty()) {
             return Optional.empty();
         }

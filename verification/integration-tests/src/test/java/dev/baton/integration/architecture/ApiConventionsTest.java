@@ -190,7 +190,7 @@ class ApiConventionsTest {
 
     /**
      * A method that waits for a condition must return a boolean. The exception is {@code ConfigStore.awaitApplied},
-     * which returns the acknowledgements.
+     * which returns the acknowledgments.
      */
     @ParameterizedTest
     @MethodSource("clientPackages")

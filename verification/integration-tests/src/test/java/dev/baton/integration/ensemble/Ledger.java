@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates znodes sequentially through a client that knows all members. Records the acknowledged znodes, and the longest
- * time without an acknowledgement.
+ * time without an acknowledgment.
  *
  * <p>The ledger does not retry writes whose outcome is unknown. It writes at full speed while a test awaits progress,
  * and slowly otherwise, to leave CPU time for servers that are starting.
@@ -158,7 +158,7 @@ final class Ledger implements AutoCloseable {
         assertThat(failures).isEmpty();
     }
 
-    /** Returns the longest time without an acknowledgement since the last call. */
+    /** Returns the longest time without an acknowledgment since the last call. */
     Duration takeLongestGap() {
         return Duration.ofNanos(longestGapNanos.getAndSet(0));
     }

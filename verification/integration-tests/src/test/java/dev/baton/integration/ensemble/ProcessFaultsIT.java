@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * acknowledged write is lost, a majority serves without the member, and all members have the same data in the end.
  *
  * <p>Every build runs a short selection. {@code -Dbaton.full=true} runs all faults, with three and with five members.
- * The test logs the longest time without an acknowledgement.
+ * The test logs the longest time without an acknowledgment.
  */
 @ExtendWith(ServerLogs.class)
 @Tag("extended")

@@ -60,7 +60,7 @@ class NewVoterAheadTest {
         SimServer joiner = join(ensemble);
         ScriptedClient admin = ensemble.open(leader);
         ScriptedClient client = ensemble.open(leader);
-        // Without their acknowledgements, the leader cannot commit the change.
+        // Without their acknowledgments, the leader cannot commit the change.
         followers.forEach(follower -> ensemble.network().cut(follower, leader));
         followers.stream().skip(informed).forEach(follower -> ensemble.network().cut(leader, follower));
         propose(ensemble, admin, add(joiner), followers.subList(0, informed));

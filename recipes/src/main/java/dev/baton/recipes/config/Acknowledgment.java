@@ -10,7 +10,7 @@ import dev.baton.data.InternalApi;
  * @param applied whether the instance has applied the version
  * @param message the error if the instance failed to apply the version; otherwise empty
  */
-public record Acknowledgement(String instanceId, long number, boolean applied, String message) {
+public record Acknowledgment(String instanceId, long number, boolean applied, String message) {
     @InternalApi
-    public Acknowledgement {}
+    public Acknowledgment {}
 }

@@ -17,29 +17,29 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of {@link ConfigStore#awaitApplied}. It watches the active version and the acknowledgements until the call
+ * One call of {@link ConfigStore#awaitApplied}. It watches the active version and the acknowledgments until the call
  * completes. Confined to the event loop.
  */
-final class AcknowledgementWait {
-    private static final SafeLogger LOG = SafeLogger.of(AcknowledgementWait.class);
+final class AcknowledgmentWait {
+    private static final SafeLogger LOG = SafeLogger.of(AcknowledgmentWait.class);
 
     private final ConfigUpdater updater;
     private final long number;
     private final double fraction;
     private final ChildrenSnapshots children;
-    private final CompletableFuture<Acknowledgements> result = new CompletableFuture<>();
+    private final CompletableFuture<Acknowledgments> result = new CompletableFuture<>();
     private final CompletableFuture<Void> firstCheck = new CompletableFuture<>();
 
     private @Nullable ConfigVersion active;
     private ChildrenSnapshots.@Nullable Snapshot znodes;
-    private Acknowledgements known;
+    private Acknowledgments known;
 
-    private AcknowledgementWait(ConfigUpdater updater, long number, double fraction) {
+    private AcknowledgmentWait(ConfigUpdater updater, long number, double fraction) {
         this.updater = updater;
         this.number = number;
         this.fraction = fraction;
-        this.known = new Acknowledgements(number, List.of());
-        this.children = ChildrenSnapshots.start(updater.client(), updater.acknowledgements(), true, snapshot -> {
+        this.known = new Acknowledgments(number, List.of());
+        this.children = ChildrenSnapshots.start(updater.client(), updater.acknowledgments(), true, snapshot -> {
             znodes = snapshot;
             check();
         });
@@ -54,9 +54,9 @@ final class AcknowledgementWait {
         });
     }
 
-    static CompletableFuture<Acknowledgements> start(
+    static CompletableFuture<Acknowledgments> start(
             ConfigUpdater updater, long number, double fraction, Duration timeout) {
-        AcknowledgementWait wait = new AcknowledgementWait(updater, number, fraction);
+        AcknowledgmentWait wait = new AcknowledgmentWait(updater, number, fraction);
         Waits.onWaitTimeout(
                 updater.client(), wait.result, timeout, () -> wait.firstCheck.thenRun(wait::finish), wait::finish);
         return wait.result;
@@ -84,23 +84,23 @@ final class AcknowledgementWait {
         firstCheck.complete(null);
     }
 
-    private Acknowledgements parse(ChildrenSnapshots.Snapshot snapshot) {
-        List<Acknowledgement> all = new ArrayList<>();
+    private Acknowledgments parse(ChildrenSnapshots.Snapshot snapshot) {
+        List<Acknowledgment> all = new ArrayList<>();
         for (ChildrenSnapshots.Entry entry : snapshot.entries().values()) {
             try {
-                all.add(AcknowledgementJson.read(entry.name(), entry.data()));
+                all.add(AcknowledgmentJson.read(entry.name(), entry.data()));
             } catch (IOException e) {
                 LOG.warn(
-                        "ignoring a znode that contains no valid acknowledgement path={}/{}",
-                        updater.acknowledgements(),
+                        "ignoring a znode that contains no valid acknowledgment path={}/{}",
+                        updater.acknowledgments(),
                         entry.name(),
                         e);
             }
         }
-        return new Acknowledgements(number, all);
+        return new Acknowledgments(number, all);
     }
 
-    /** Completes the call. It fails if an acknowledgement is unreadable, because that one may report a failure. */
+    /** Completes the call. It fails if an acknowledgment is unreadable, because that one may report a failure. */
     private void finish() {
         List<String> denied = children.denied();
         if (denied.isEmpty()) {

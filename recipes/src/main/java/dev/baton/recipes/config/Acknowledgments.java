@@ -5,26 +5,26 @@ import dev.baton.data.InternalApi;
 import java.util.List;
 
 /**
- * The acknowledgements of all subscribed instances, as they relate to one version.
+ * The acknowledgments of all subscribed instances, as they relate to one version.
  *
  * @param number the version number
- * @param all one acknowledgement for each live instance, sorted by id
+ * @param all one acknowledgment for each live instance, sorted by id
  */
-public record Acknowledgements(long number, List<Acknowledgement> all) {
+public record Acknowledgments(long number, List<Acknowledgment> all) {
     @InternalApi
-    public Acknowledgements {
+    public Acknowledgments {
         all = List.copyOf(all);
     }
 
-    /** Returns the acknowledgements of the instances that have applied the version. */
-    public List<Acknowledgement> applied() {
+    /** Returns the acknowledgments of the instances that have applied the version. */
+    public List<Acknowledgment> applied() {
         return all.stream()
                 .filter(one -> one.number() == number && one.applied())
                 .toList();
     }
 
-    /** Returns the acknowledgements of the instances that have failed to apply the version. */
-    public List<Acknowledgement> failed() {
+    /** Returns the acknowledgments of the instances that have failed to apply the version. */
+    public List<Acknowledgment> failed() {
         return all.stream()
                 .filter(one -> one.number() == number && !one.applied())
                 .toList();

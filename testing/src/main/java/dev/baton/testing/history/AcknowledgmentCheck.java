@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Checks that no item is missing from a collection after the application has acknowledged its addition. */
-final class AcknowledgementCheck {
+final class AcknowledgmentCheck {
     private static final int SHOWN_MAX = 5;
 
-    private AcknowledgementCheck() {}
+    private AcknowledgmentCheck() {}
 
     static Optional<Violation> check(List<Operation> operations) {
         List<Operation> acknowledged = operations.stream()
