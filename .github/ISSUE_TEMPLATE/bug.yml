@@ -8,7 +8,7 @@ body:
         Everything in this form is public. Remove passwords, keys and private host names.
         Report a vulnerability privately instead: open the **Security** tab, and choose **Report a vulnerability**.
   - type: textarea
-    id: behaviour
+    id: behavior
     attributes:
       label: What happened, and what did you expect?
     validations: { required: true }

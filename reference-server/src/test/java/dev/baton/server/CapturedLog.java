@@ -15,7 +15,7 @@ public final class CapturedLog implements AutoCloseable {
     private final ListAppender<ILoggingEvent> events = new ListAppender<>();
 
     private CapturedLog(String name) {
-        // While another thread initialises SLF4J, it returns loggers of a different type.
+        // While another thread initializes SLF4J, it returns loggers of a different type.
         logger = (Logger)
                 await().pollDelay(Duration.ZERO).until(() -> LoggerFactory.getLogger(name), Logger.class::isInstance);
         events.start();

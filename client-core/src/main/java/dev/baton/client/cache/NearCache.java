@@ -396,7 +396,7 @@ public final class NearCache implements AutoCloseable {
 
         @Override
         public void later(Runnable what) {
-            context.schedule(ExponentialBackoff.randomised(RETRY), what);
+            context.schedule(ExponentialBackoff.randomized(RETRY), what);
         }
     }
 }

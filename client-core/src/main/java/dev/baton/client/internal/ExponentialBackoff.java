@@ -40,7 +40,7 @@ public final class ExponentialBackoff {
     }
 
     /** Returns a random delay between half and all of {@code longest}, for retries at a fixed interval. */
-    public static Duration randomised(Duration longest) {
+    public static Duration randomized(Duration longest) {
         return Duration.ofNanos(new ExponentialBackoff(longest, longest).pauseNanos(1));
     }
 }

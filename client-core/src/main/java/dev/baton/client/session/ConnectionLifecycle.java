@@ -8,8 +8,8 @@ import java.util.List;
  *
  * <pre>
  * phase       left when
- * IDLE        the backoff elapses                    -> DIALLING  (Connect)
- * DIALLING    TransportUp                            -> HANDSHAKE (ConnectRequest)
+ * IDLE        the backoff elapses                    -> DIALING   (Connect)
+ * DIALING     TransportUp                            -> HANDSHAKE (ConnectRequest)
  * HANDSHAKE   ConnectResponse                        -> UP        (credentials, watches, operations)
  * any of these: TransportDown, timeout, violation    -> IDLE      (next host)
  * any         the close is confirmed, or no server or time is left for it -> ENDED
@@ -18,7 +18,7 @@ import java.util.List;
 final class ConnectionLifecycle {
     private enum Phase {
         IDLE,
-        DIALLING,
+        DIALING,
         HANDSHAKE,
         UP,
         ENDED
@@ -64,7 +64,7 @@ final class ConnectionLifecycle {
     private List<HostPort> candidates = List.of();
     private long retryAtNanos = NEVER;
     private long attemptDeadlineNanos = NEVER;
-    private long dialledNanos;
+    private long dialedNanos;
     private long handshakeSentNanos;
     private long closeDeadlineNanos = NEVER;
     private int unreachableCount;
@@ -96,8 +96,8 @@ final class ConnectionLifecycle {
     }
 
     /** Returns whether the given attempt is the current one and has not reached a server yet. */
-    boolean isDialling(long ofAttempt) {
-        return phase == Phase.DIALLING && ofAttempt == attempt;
+    boolean isDialing(long ofAttempt) {
+        return phase == Phase.DIALING && ofAttempt == attempt;
     }
 
     /** Returns whether the given attempt is the current one and is still connecting or connected. */
@@ -141,7 +141,7 @@ final class ConnectionLifecycle {
     }
 
     private boolean isActive() {
-        return phase == Phase.DIALLING || isConnected();
+        return phase == Phase.DIALING || isConnected();
     }
 
     /** Describes the last failed attempt or connection: its hosts and the reason. */
@@ -164,11 +164,11 @@ final class ConnectionLifecycle {
      */
     void dial(long nowNanos, long sessionTimeoutNanos, long leaseExpiryNanos, boolean idle, SessionOutbox out) {
         retryAtNanos = NEVER;
-        phase = Phase.DIALLING;
+        phase = Phase.DIALING;
         attempt++;
         timeoutDoubled = false;
         unhurried = idle && leaseExpiryNanos == NEVER && slowDials == 0 && hosts.size() > 1;
-        dialledNanos = nowNanos;
+        dialedNanos = nowNanos;
         candidates = hosts.candidates(nowNanos);
         host = candidates.get(0);
         long patienceNanos = unhurried
@@ -189,7 +189,7 @@ final class ConnectionLifecycle {
      * their queues, while they still compute the handshakes that it has abandoned.
      */
     void tlsStarted(long nowNanos, long sessionTimeoutNanos) {
-        long patienceEndNanos = dialledNanos + tlsPatienceNanos;
+        long patienceEndNanos = dialedNanos + tlsPatienceNanos;
         if (unhurried || slowDials > 0 || nowNanos >= patienceEndNanos) {
             timeoutDoubled = true;
             // Further handshakes, such as retries, must not keep the attempt alive.
@@ -222,7 +222,7 @@ final class ConnectionLifecycle {
         unreachableCount = 0;
         hosts.reached(winner);
         handshakeSentNanos = nowNanos;
-        long dialNanos = nowNanos - dialledNanos;
+        long dialNanos = nowNanos - dialedNanos;
         if (dialNanos >= tlsPatienceNanos) {
             slowDials = doubled(slowDials);
             // The hosts that the winner has overtaken may be frozen.
@@ -261,13 +261,13 @@ final class ConnectionLifecycle {
 
     /** Records why this attempt or connection failed. Must be called before the phase changes. */
     void failed(String detail) {
-        lastFailure = (phase == Phase.DIALLING ? candidates : host) + ": " + detail;
+        lastFailure = (phase == Phase.DIALING ? candidates : host) + ": " + detail;
     }
 
     /** Counts this attempt as a failure, so that the next one may have to back off. */
     void recordFailure() {
         // No host accepted the connection, so all hosts of this attempt count as failed and as unreachable.
-        if (phase == Phase.DIALLING) {
+        if (phase == Phase.DIALING) {
             hosts.failed(candidates.size());
             unreachableCount += candidates.size();
             return;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Holds back all operations on a new connection until the SASL exchange is complete. This class only sequences the
  * steps. The driver computes the tokens, because a mechanism may have to contact a third party such as a KDC.
  *
- * @protocol client-wire.md#12-client-side-behaviours-with-wire-effect
+ * @protocol client-wire.md#12-client-side-behaviors-with-wire-effect
  */
 final class SaslHandshake {
     private final boolean enabled;

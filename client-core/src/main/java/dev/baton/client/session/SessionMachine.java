@@ -111,7 +111,7 @@ public final class SessionMachine {
                 }
             }
             case TLS_STARTED -> {
-                if (connection.isDialling(((SessionInput.TlsStarted) input).attempt())) {
+                if (connection.isDialing(((SessionInput.TlsStarted) input).attempt())) {
                     connection.tlsStarted(nowNanos, timeoutNanos());
                 }
             }
@@ -233,7 +233,7 @@ public final class SessionMachine {
     }
 
     private void onTransportUp(SessionInput.TransportUp up, long now, SessionOutbox out) {
-        if (!connection.isDialling(up.attempt())) {
+        if (!connection.isDialing(up.attempt())) {
             return;
         }
         connection.reached(up.host(), up.otherAddresses(), now, timeoutNanos());

@@ -28,7 +28,7 @@ class ExponentialBackoffTest {
         ExponentialBackoff second = new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofSeconds(1));
         assertThat(LongStream.range(0, 10).map(client -> second.pauseNanos(1)).distinct())
                 .hasSizeGreaterThan(1);
-        assertThat(ExponentialBackoff.randomised(Duration.ofSeconds(1)))
+        assertThat(ExponentialBackoff.randomized(Duration.ofSeconds(1)))
                 .isBetween(Duration.ofMillis(500), Duration.ofSeconds(1));
     }
 }

@@ -98,12 +98,12 @@ class SessionMachineCloseTest {
 
     @Test
     void withoutASessionThereIsNothingToLookFor() {
-        MachineRig dialling = new MachineRig("a");
-        dialling.start();
-        MachineRig.Probe waiting = dialling.get("/x");
-        dialling.close();
+        MachineRig dialing = new MachineRig("a");
+        dialing.start();
+        MachineRig.Probe waiting = dialing.get("/x");
+        dialing.close();
         waiting.error(ClientClosedException.class);
-        assertThat(dialling.log).endsWith("disconnect", "state CLOSED");
+        assertThat(dialing.log).endsWith("disconnect", "state CLOSED");
 
         MachineRig paused = new MachineRig("a");
         paused.start();

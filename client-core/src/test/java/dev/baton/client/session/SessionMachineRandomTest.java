@@ -116,7 +116,7 @@ class SessionMachineRandomTest {
         long now = 1;
 
         // The state of the network.
-        boolean dialling;
+        boolean dialing;
         boolean up;
         long attempt;
         /** The last connection attempt made before the client was closed. Later connections only close the session. */
@@ -184,7 +184,7 @@ class SessionMachineRandomTest {
             if (known != 0) {
                 assertThat(session).as("seed %s: the session is left", seed).isNotEqualTo(known);
             }
-            assertThat(up || dialling).as("seed %s: a connection is left", seed).isFalse();
+            assertThat(up || dialing).as("seed %s: a connection is left", seed).isFalse();
             assertThat(machine.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
         }
 
@@ -209,8 +209,8 @@ class SessionMachineRandomTest {
                     }
                 }
                 case 10 -> {
-                    if (dialling) {
-                        dialling = false;
+                    if (dialing) {
+                        dialing = false;
                         step(new SessionInput.TransportDown(attempt, "refused"));
                     }
                 }
@@ -220,8 +220,8 @@ class SessionMachineRandomTest {
 
         /** Takes one fault-free step. */
         private void progress() {
-            if (dialling) {
-                dialling = false;
+            if (dialing) {
+                dialing = false;
                 up = true;
                 handshaken = false;
                 watching = false;
@@ -392,11 +392,11 @@ class SessionMachineRandomTest {
                 switch (output.kind()) {
                     case CONNECT -> {
                         attempt = ((SessionOutput.Connect) output).attempt();
-                        dialling = true;
+                        dialing = true;
                     }
                     case DISCONNECT -> {
                         up = false;
-                        dialling = false;
+                        dialing = false;
                         toServer.clear();
                         toClient.clear();
                     }

@@ -257,7 +257,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
 
     @Override
     public void pause() {
-        context.schedule(ExponentialBackoff.randomised(PAUSE_AFTER_REJECTION), () -> post(machine::backoffElapsed));
+        context.schedule(ExponentialBackoff.randomized(PAUSE_AFTER_REJECTION), () -> post(machine::backoffElapsed));
     }
 
     /** One candidacy in the election, from the creation of its znode to its deletion. */

@@ -243,7 +243,7 @@ final class ItemChooser implements QueueWatch.Target {
                     + "s and will be tried again: " + reason + "; waitingItems=" + index.blockedCount());
         }
         // Without the jitter, the items would be tried in a fixed rhythm, which could always favor the same one.
-        return ExponentialBackoff.randomised(
+        return ExponentialBackoff.randomized(
                 BLOCKED_DELAY.plus(BLOCKED_DELAY_PER_ITEM.multipliedBy(index.blockedCount())));
     }
 

@@ -579,7 +579,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
 
         @Override
         public void backOff() {
-            tickAfter(ExponentialBackoff.randomised(RETRY));
+            tickAfter(ExponentialBackoff.randomized(RETRY));
         }
 
         @Override

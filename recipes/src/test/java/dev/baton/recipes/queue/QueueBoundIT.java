@@ -31,7 +31,7 @@ class QueueBoundIT extends RecipeSuite {
         assertThat(get(queue.sizeAsync())).isEqualTo(ITEMS_MAX);
     }
 
-    /** A claimed item counts towards the queue's size until a consumer acknowledges it. */
+    /** A claimed item counts toward the queue's size until a consumer acknowledges it. */
     @ParameterizedTest
     @OnBackEnds(calm = true)
     void aWorkQueueTakesItemsUntilItIsFull(BackEnd kind) throws Exception {

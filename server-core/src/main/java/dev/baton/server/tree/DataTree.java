@@ -289,7 +289,7 @@ public final class DataTree {
      * learner that needs it.
      *
      * @param oldStateBytesMax the maximum memory that all running snapshots together may use for copies of znodes that
-     *     have since changed. Beyond that, the newest snapshot is canceled
+     *     have since changed. Beyond that, the newest snapshot is cancelled
      */
     public TreeSnapshotter beginSnapshot(LongSupplier oldStateBytesMax) {
         return store.beginSnapshot(oldStateBytesMax);

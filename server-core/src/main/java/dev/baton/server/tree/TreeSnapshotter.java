@@ -162,7 +162,7 @@ public final class TreeSnapshotter {
     }
 
     /**
-     * Returns whether the snapshot is complete or was canceled. The tree cancels a snapshot that has buffered too many
+     * Returns whether the snapshot is complete or was cancelled. The tree cancels a snapshot that has buffered too many
      * copies of changed znodes.
      */
     public boolean hasEnded() {
@@ -182,7 +182,7 @@ public final class TreeSnapshotter {
 
     /**
      * Buffers a copy of a znode that is about to be changed or deleted, unless it has already been written. If the
-     * snapshots then exceed their memory limit, the newest one is canceled.
+     * snapshots then exceed their memory limit, the newest one is cancelled.
      */
     void changing(Znode node) {
         while (!done.get(node.slot) && !ended) {

@@ -214,7 +214,7 @@ final class SafetyCopy {
     }
 
     private void closeSource(TransitionReason reason) {
-        // Close unconditionally, so that a connection attempt that is still in progress is canceled too.
+        // Close unconditionally, so that a connection attempt that is still in progress is cancelled too.
         context.connectedPeers.remove(source);
         context.close(source, reason);
     }

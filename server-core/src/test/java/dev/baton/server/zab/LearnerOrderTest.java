@@ -88,7 +88,7 @@ class LearnerOrderTest {
         }
     }
 
-    /** ZOOKEEPER-4394: proposals and commits reach a learner during synchronisation in every possible order. */
+    /** ZOOKEEPER-4394: proposals and commits reach a learner during synchronization in every possible order. */
     @Test
     void zk4394_everyInterleavingInsideTheSyncPhaseEndsTheSame() {
         List<PeerMessage> entries = List.of(

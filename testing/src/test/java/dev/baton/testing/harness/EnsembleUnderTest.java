@@ -409,7 +409,7 @@ public final class EnsembleUnderTest implements AutoCloseable {
     }
 
     /** Returns whether a member's log shows that it synchronized with its leader in the given way. */
-    public boolean wasSynchronised(int id, String by) {
+    public boolean wasSynchronized(int id, String by) {
         String log = member(id).log();
         if (member(id).kind() == ServerProduct.BATON) {
             return log.contains("by=" + by);

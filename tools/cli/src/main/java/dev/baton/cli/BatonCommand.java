@@ -233,7 +233,7 @@ public final class BatonCommand implements AutoCloseable {
     /** Returns a printer for results that are always in the given format, regardless of {@code --output}. */
     public Printer printer(OutputFormat format) {
         endProgress();
-        return new Printer(commandLine().getOut(), format, settings.terminal(), settings.allowsColours());
+        return new Printer(commandLine().getOut(), format, settings.terminal(), settings.allowsColors());
     }
 
     /** Returns the progress line for long-running work. It is erased as soon as the command prints anything else. */
@@ -292,7 +292,7 @@ public final class BatonCommand implements AutoCloseable {
         commandLine().getErr().print(printable(question, Stream.ERROR) + " [y/N] ");
         commandLine().getErr().flush();
         if (!settings.terminal().readLine().strip().matches("(?i)y(es)?")) {
-            throw new CommandException(ExitCode.FAILED, "Canceled. Nothing was changed.");
+            throw new CommandException(ExitCode.FAILED, "Cancelled. Nothing was changed.");
         }
         expectResponse();
     }

@@ -253,7 +253,7 @@ class ReleaseIT {
     }
 
     @Test
-    void theArchiveHasTheLicencesAndTheVersion() throws Exception {
+    void theArchiveHasTheLicensesAndTheVersion() throws Exception {
         Path unpacked = folder.resolve("archive");
         workspace
                 .run(unpacked, "tar --strip-components 1 -xzf '" + asset("baton-" + version + ".tar.gz") + "'")
@@ -319,22 +319,22 @@ class ReleaseIT {
 
     @ParameterizedTest
     @EnumSource(names = "SERVER_AND_TESTCONTAINERS", mode = EXCLUDE)
-    void aMavenBuildAddsBatonInAnyPosition(Neighbour neighbour) throws Exception {
+    void aMavenBuildAddsBatonInAnyPosition(Neighbor neighbor) throws Exception {
         for (boolean batonFirst : List.of(true, false)) {
-            Path project = folder.resolve("maven-" + neighbour + "-" + batonFirst);
-            neighbour.createForMaven(project, version, batonFirst);
+            Path project = folder.resolve("maven-" + neighbor + "-" + batonFirst);
+            neighbor.createForMaven(project, version, batonFirst);
             workspace.run(project, "mvn test").success();
-            assertAllRan(neighbour, project.resolve("target/surefire-reports"));
+            assertAllRan(neighbor, project.resolve("target/surefire-reports"));
         }
     }
 
     @ParameterizedTest
     @EnumSource(names = "SERVER_AND_TESTCONTAINERS", mode = EXCLUDE)
-    void aGradleBuildAddsBatonAndKeepsItsVersions(Neighbour neighbour) throws Exception {
-        Path project = folder.resolve("gradle-" + neighbour);
-        neighbour.createForGradle(project, version, release.resolve("repository"));
+    void aGradleBuildAddsBatonAndKeepsItsVersions(Neighbor neighbor) throws Exception {
+        Path project = folder.resolve("gradle-" + neighbor);
+        neighbor.createForGradle(project, version, release.resolve("repository"));
         assertThat(gradle(project, "test movedLibraries")).doesNotContain("moved: ");
-        assertAllRan(neighbour, project.resolve("build/test-results/test"));
+        assertAllRan(neighbor, project.resolve("build/test-results/test"));
     }
 
     @Nested
@@ -343,7 +343,7 @@ class ReleaseIT {
         @Test
         void aMavenBuildStartsServersInContainers() throws Exception {
             Path project = folder.resolve("containers");
-            Neighbour.SERVER_AND_TESTCONTAINERS.createForMaven(project, version, false);
+            Neighbor.SERVER_AND_TESTCONTAINERS.createForMaven(project, version, false);
             String base = System.getProperty("baton.test.baseImage");
             workspace
                     .run(
@@ -351,12 +351,12 @@ class ReleaseIT {
                             "mvn test -Dimage=" + TestImages.baton()
                                     + (base == null ? "" : " -Dbaton.test.baseImage=" + base))
                     .success();
-            assertAllRan(Neighbour.SERVER_AND_TESTCONTAINERS, project.resolve("target/surefire-reports"));
+            assertAllRan(Neighbor.SERVER_AND_TESTCONTAINERS, project.resolve("target/surefire-reports"));
         }
     }
 
-    private static void assertAllRan(Neighbour neighbour, Path reports) {
-        for (String test : neighbour.tests()) {
+    private static void assertAllRan(Neighbor neighbor, Path reports) {
+        for (String test : neighbor.tests()) {
             assertThat(reports.resolve("TEST-shop." + test + ".xml"))
                     .content()
                     .containsPattern(" tests=\"[1-9]")
@@ -367,7 +367,7 @@ class ReleaseIT {
     @Test
     void aModuleUsesTheRecipesAndTheKitWithAndWithoutCaffeine() throws Exception {
         Path project = Files.createDirectory(folder.resolve("module"));
-        Files.writeString(project.resolve("ModularShop.java"), Neighbour.resource("ModularShop.java"));
+        Files.writeString(project.resolve("ModularShop.java"), Neighbor.resource("ModularShop.java"));
         Files.writeString(
                 project.resolve("module-info.java"),
                 "module shop { requires dev.baton.recipes; requires dev.baton.testing; requires dev.baton.server.core; }");

@@ -19,7 +19,7 @@ class WireIoTest {
         return replay != null ? LongStream.of(replay) : LongStream.range(0, 300);
     }
 
-    /** Writes random values totalling more than twice the default capacity, and reads them back. */
+    /** Writes random values totaling more than twice the default capacity, and reads them back. */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void whatIsWrittenIsRead(long seed) {

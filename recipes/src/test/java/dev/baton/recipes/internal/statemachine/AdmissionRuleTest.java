@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the state of a lock as seen by its participants and by other clients. */
 class AdmissionRuleTest {
     @Test
-    void recognisesParticipantsByTheirNames() {
+    void recognizesParticipantsByTheirNames() {
         assertThat(List.of(
                         "_c_0b0e-lock-0000000001",
                         "lock-0000000001",

@@ -48,7 +48,7 @@ class SequenceNumberTest {
         "lock--2147483648, true",
         "leases, false"
     })
-    void recognisesTheEndOfTheRange(String name, boolean late) {
+    void recognizesTheEndOfTheRange(String name, boolean late) {
         assertThat(QueuePosition.isLateInRange(name)).isEqualTo(late);
     }
 

@@ -39,7 +39,7 @@ final class HealthCommands {
         Set<Condition> conditions = view.conditions();
         for (Condition condition : Condition.all()) {
             metrics.add(Metric.gauge("baton_condition", conditions.contains(condition) ? 1 : 0)
-                    .labelled("condition", condition.label()));
+                    .labeled("condition", condition.label()));
         }
         return metrics;
     }

@@ -26,14 +26,14 @@ final class LimitCommands {
         List<LimitUsage> measured =
                 limits.stream().filter(usage -> usage.max() > 0).toList();
         // Prometheus expects the series of each metric together.
-        measured.forEach(usage -> metrics.add(labelled(Metric.gauge("baton_limit_used", usage.used()), usage)));
-        measured.forEach(usage -> metrics.add(labelled(Metric.gauge("baton_limit_max", usage.max()), usage)));
+        measured.forEach(usage -> metrics.add(labeled(Metric.gauge("baton_limit_used", usage.used()), usage)));
+        measured.forEach(usage -> metrics.add(labeled(Metric.gauge("baton_limit_max", usage.max()), usage)));
         limits.forEach(usage ->
-                metrics.add(labelled(Metric.counter("baton_limit_refusals_total", usage.refusalCount()), usage)));
+                metrics.add(labeled(Metric.counter("baton_limit_refusals_total", usage.refusalCount()), usage)));
         return metrics;
     }
 
-    private static Metric labelled(Metric metric, LimitUsage usage) {
-        return metric.labelled("limit", usage.limit().label());
+    private static Metric labeled(Metric metric, LimitUsage usage) {
+        return metric.labeled("limit", usage.limit().label());
     }
 }

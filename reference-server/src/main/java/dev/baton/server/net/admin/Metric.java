@@ -56,7 +56,7 @@ record Metric(String name, Type type, @Nullable Label label, Object value) {
         return new Metric(name, Type.SUMMARY, null, value);
     }
 
-    Metric labelled(String labelName, String labelValue) {
+    Metric labeled(String labelName, String labelValue) {
         return new Metric(name, type, new Label(labelName, labelValue), value);
     }
 }

@@ -232,8 +232,8 @@ final class Monitor {
                 .times()
                 .acks()
                 .forEach((voter, times) ->
-                        own.add(Metric.summary("ack_latency", times).labelled("key", Long.toString(voter))));
-        own.add(Metric.gauge("baton_info", 1).labelled("version", context.info().version()));
+                        own.add(Metric.summary("ack_latency", times).labeled("key", Long.toString(voter))));
+        own.add(Metric.gauge("baton_info", 1).labeled("version", context.info().version()));
         own.add(Metric.gauge("baton_ready", ensemble.isReady() ? 1 : 0));
         own.addAll(HealthCommands.metrics(context.view()));
         own.addAll(LimitCommands.metrics(context.view().limits()));
@@ -246,20 +246,20 @@ final class Monitor {
             // NaN stands for unknown. Aggregations such as max ignore it, and it equals neither 0 nor 1.
             Boolean reachable = member.reachable();
             own.add(Metric.gauge("baton_member_reachable", reachable == null ? Double.NaN : reachable ? 1.0 : 0.0)
-                    .labelled("member", id));
+                    .labeled("member", id));
             if (ensemble.mode() == ServerMode.LEADER) {
                 double lag = member.lagCount() == MemberStatus.NO_LAG ? Double.NaN : (double) member.lagCount();
-                own.add(Metric.gauge("baton_member_lag_transactions", lag).labelled("member", id));
+                own.add(Metric.gauge("baton_member_lag_transactions", lag).labeled("member", id));
             }
         }
         FileFacts files = context.files();
         if (files.snapshotDirFreeBytes() >= 0) {
             own.add(Metric.gauge("baton_disk_free_bytes", files.snapshotDirFreeBytes())
-                    .labelled("dir", "dataDir"));
+                    .labeled("dir", "dataDir"));
         }
         if (files.logDirFreeBytes() >= 0) {
             own.add(Metric.gauge("baton_disk_free_bytes", files.logDirFreeBytes())
-                    .labelled("dir", "dataLogDir"));
+                    .labeled("dir", "dataLogDir"));
         }
         if (files.certificateExpires() != null) {
             own.add(Metric.gauge(
@@ -277,10 +277,10 @@ final class Monitor {
 
     private static void addStages(List<Metric> out, StageTimes stages) {
         String name = "baton_write_stage_seconds";
-        out.add(Metric.seconds(name, stages.queue()).labelled("stage", "queue"));
-        out.add(Metric.seconds(name, stages.leader()).labelled("stage", "leader"));
-        out.add(Metric.seconds(name, stages.log()).labelled("stage", "log"));
-        out.add(Metric.seconds(name, stages.quorum()).labelled("stage", "quorum"));
+        out.add(Metric.seconds(name, stages.queue()).labeled("stage", "queue"));
+        out.add(Metric.seconds(name, stages.leader()).labeled("stage", "leader"));
+        out.add(Metric.seconds(name, stages.log()).labeled("stage", "log"));
+        out.add(Metric.seconds(name, stages.quorum()).labeled("stage", "quorum"));
     }
 
     /** Returns the response to {@code mntr}, with one key and value per line. */

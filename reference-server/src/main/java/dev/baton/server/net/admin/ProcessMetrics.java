@@ -53,7 +53,7 @@ final class ProcessMetrics {
         }
         for (Thread.State state : Thread.State.values()) {
             out.add(Metric.gauge("jvm_threads_state", states.getOrDefault(state, 0))
-                    .labelled("state", state.name()));
+                    .labeled("state", state.name()));
         }
         out.add(Metric.gauge("jvm_threads_deadlocked", count(threads.findDeadlockedThreads())));
         out.add(Metric.gauge("jvm_threads_deadlocked_monitor", count(threads.findMonitorDeadlockedThreads())));
@@ -81,23 +81,23 @@ final class ProcessMetrics {
         }
         for (BufferPoolMXBean pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
             out.add(Metric.gauge("jvm_buffer_pool_used_bytes", pool.getMemoryUsed())
-                    .labelled("pool", pool.getName()));
+                    .labeled("pool", pool.getName()));
             out.add(Metric.gauge("jvm_buffer_pool_capacity_bytes", pool.getTotalCapacity())
-                    .labelled("pool", pool.getName()));
+                    .labeled("pool", pool.getName()));
             out.add(Metric.gauge("jvm_buffer_pool_used_buffers", pool.getCount())
-                    .labelled("pool", pool.getName()));
+                    .labeled("pool", pool.getName()));
         }
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             Metric.Total total = new Metric.Total(collector.getCollectionCount(), collector.getCollectionTime() / 1e3);
-            out.add(Metric.total("jvm_gc_collection_seconds", total).labelled("gc", collector.getName()));
+            out.add(Metric.total("jvm_gc_collection_seconds", total).labeled("gc", collector.getName()));
         }
     }
 
     private static void addUsage(List<Metric> out, String name, String label, String value, MemoryUsage usage) {
-        out.add(Metric.gauge(name + "_used", usage.getUsed()).labelled(label, value));
-        out.add(Metric.gauge(name + "_committed", usage.getCommitted()).labelled(label, value));
-        out.add(Metric.gauge(name + "_max", usage.getMax()).labelled(label, value));
-        out.add(Metric.gauge(name + "_init", usage.getInit()).labelled(label, value));
+        out.add(Metric.gauge(name + "_used", usage.getUsed()).labeled(label, value));
+        out.add(Metric.gauge(name + "_committed", usage.getCommitted()).labeled(label, value));
+        out.add(Metric.gauge(name + "_max", usage.getMax()).labeled(label, value));
+        out.add(Metric.gauge(name + "_init", usage.getInit()).labeled(label, value));
     }
 
     private static void addClasses(List<Metric> out, ClassLoadingMXBean classes) {
@@ -108,7 +108,7 @@ final class ProcessMetrics {
 
     private static void addProcess(List<Metric> out) {
         RuntimeMXBean runtime = ManagementFactory.getRuntimeMXBean();
-        out.add(Metric.gauge("jvm_info", 1).labelled("version", runtime.getVmVersion()));
+        out.add(Metric.gauge("jvm_info", 1).labeled("version", runtime.getVmVersion()));
         out.add(Metric.gauge("process_start_time_seconds", runtime.getStartTime() / 1e3));
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
             out.add(Metric.counter("process_cpu_seconds_total", unix.getProcessCpuTime() / 1e9));

@@ -89,6 +89,6 @@ final class TrendCommands {
 
     private static Metric p99(String of, long micros) {
         return Metric.gauge("baton_recent_p99_seconds", micros < 0 ? Double.NaN : micros / MICRO)
-                .labelled("of", of);
+                .labeled("of", of);
     }
 }

@@ -410,7 +410,7 @@ abstract class PeerPort {
                 }
             }
 
-            /** Aborts the call if the attempt is canceled or the last step failed, and returns whether it did. */
+            /** Aborts the call if the attempt is cancelled or the last step failed, and returns whether it did. */
             private boolean endsAfter(SocketChannel channel, String failure) {
                 boolean ends = isCancelled() || !failure.isEmpty();
                 if (ends) {

@@ -370,7 +370,7 @@ final class QuorumPort extends PeerPort {
     }
 
     private static void logSynchronization(PeerConnection connection, String by, long zxid) {
-        LOG.info("synchronising leader={} by={} zxid=0x{}", connection.peer(), by, Long.toHexString(zxid));
+        LOG.info("synchronizing leader={} by={} zxid=0x{}", connection.peer(), by, Long.toHexString(zxid));
     }
 
     /** Tracks a snapshot that is being received from the leader or checked by the storage. */

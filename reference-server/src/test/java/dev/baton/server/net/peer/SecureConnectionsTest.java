@@ -132,7 +132,7 @@ class SecureConnectionsTest extends PeerSuite {
     /** During a migration to TLS, members at any two adjacent steps must be able to work together. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void neighbouringStepsOfTheChangeToTlsWorkTogether(int step) throws IOException {
+    void neighboringStepsOfTheChangeToTlsWorkTogether(int step) throws IOException {
         List<PeerSecurity> steps = List.of(
                 PeerSecurity.NONE,
                 new PeerSecurity(tls("member.pem", false, true, true), null),
@@ -149,7 +149,7 @@ class SecureConnectionsTest extends PeerSuite {
      */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void neighbouringStepsOfTheChangeToSaslWorkTogether(int step) throws IOException {
+    void neighboringStepsOfTheChangeToSaslWorkTogether(int step) throws IOException {
         List<PeerSecurity> steps = List.of(
                 PeerSecurity.NONE,
                 new PeerSecurity(

@@ -118,11 +118,11 @@ final class RecipeExamples {
 
     void readWrite() throws InterruptedException {
         // tag::readWrite[]
-        DistributedReadWriteLock lock = DistributedReadWriteLock.on(client, "/locks/catalogue");
+        DistributedReadWriteLock lock = DistributedReadWriteLock.on(client, "/locks/catalog");
         LockHandle writer = lock.writeLock().acquire(Duration.ofSeconds(10));
-        store.write(writer.fencingToken(), "a new catalogue");
+        store.write(writer.fencingToken(), "a new catalog");
         try (LockHandle reader = lock.downgrade(writer)) {
-            store.read(); // the new catalogue: no other writer can hold the lock in between
+            store.read(); // the new catalog: no other writer can hold the lock in between
         }
         // end::readWrite[]
     }

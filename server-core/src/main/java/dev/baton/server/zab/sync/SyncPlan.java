@@ -24,7 +24,7 @@ import dev.baton.server.zab.log.ZxidRanges;
  * @param action the first message to the learner
  * @param source where the leader reads the transactions between {@code from} and the start of the window
  * @param from the end of the learner's history after the action; for SNAP, the snapshot determines it
- * @protocol quorum-wire.md#6-phase-2-synchronisation
+ * @protocol quorum-wire.md#6-phase-2-synchronization
  */
 public record SyncPlan(Action action, Source source, long from) {
     /** The type of the first message that the leader sends to the learner. */

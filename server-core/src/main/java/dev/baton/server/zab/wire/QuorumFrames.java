@@ -50,7 +50,7 @@ public final class QuorumFrames {
      * Returns the signature that terminates the data after a SNAP. That data has no length prefix, and the next packet
      * follows directly.
      *
-     * @protocol quorum-wire.md#6-phase-2-synchronisation
+     * @protocol quorum-wire.md#6-phase-2-synchronization
      */
     public static byte[] signature() {
         return SIGNATURE.clone();

@@ -122,7 +122,7 @@ class LockKeysTest {
         REACTIVE
     }
 
-    enum Colour {
+    enum Color {
         RED {
             @Override
             public String toString() {
@@ -184,13 +184,13 @@ class LockKeysTest {
                         "10",
                         uuid,
                         uuid.toString(),
-                        Colour.RED,
+                        Color.RED,
                         "RED",
                         LocalDate.of(2030, 1, 2),
                         "2030-01-02",
                         Instant.EPOCH,
                         "1970-01-01T00:00:00Z",
-                        List.of(7, Colour.RED),
+                        List.of(7, Color.RED),
                         "[7, RED]")
                 .forEach((key, text) -> {
                     String path = KeyMapping.ENCODED.pathOf("/locks", "k:" + text) + "/";

@@ -52,7 +52,7 @@ public final class Settings {
     }
 
     /** Returns whether colored output is allowed, which it is unless the {@code NO_COLOR} variable has a value. */
-    public boolean allowsColours() {
+    public boolean allowsColors() {
         return environment.getOrDefault("NO_COLOR", "").isEmpty();
     }
 

@@ -86,7 +86,7 @@ public final class DoctorCommand implements Callable<Integer> {
         }
         Table<Finding> table = new Table<Finding>()
                 .column("RESULT", "result", Finding::level)
-                .colour(finding -> finding.level().colour())
+                .color(finding -> finding.level().color())
                 .column("CHECK", "check", Finding::check)
                 .column("DETAIL", "detail", Finding::detail);
         baton.printer().print(table, findings);

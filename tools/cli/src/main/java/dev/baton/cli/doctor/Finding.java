@@ -1,6 +1,6 @@
 package dev.baton.cli.doctor;
 
-import dev.baton.cli.output.Colour;
+import dev.baton.cli.output.Color;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +16,8 @@ record Finding(Level level, String check, String detail) {
         WARN,
         ERROR;
 
-        Colour colour() {
-            return this == ERROR ? Colour.RED : this == WARN ? Colour.YELLOW : Colour.NONE;
+        Color color() {
+            return this == ERROR ? Color.RED : this == WARN ? Color.YELLOW : Color.NONE;
         }
     }
 

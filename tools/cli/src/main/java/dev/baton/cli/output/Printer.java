@@ -34,7 +34,7 @@ public final class Printer {
     private final PrintWriter out;
     private final OutputFormat format;
     private final Terminal terminal;
-    private final boolean allowsColours;
+    private final boolean allowsColors;
 
     /** The width of the terminal, or -1 until it is first needed. */
     private int columns = -1;
@@ -44,11 +44,11 @@ public final class Printer {
         this(out, format, Terminal.NONE, false);
     }
 
-    public Printer(PrintWriter out, OutputFormat format, Terminal terminal, boolean allowsColours) {
+    public Printer(PrintWriter out, OutputFormat format, Terminal terminal, boolean allowsColors) {
         this.out = out;
         this.format = format;
         this.terminal = terminal;
-        this.allowsColours = allowsColours;
+        this.allowsColors = allowsColors;
     }
 
     /** Returns whether the results go to a terminal. */
@@ -63,13 +63,13 @@ public final class Printer {
         return columns;
     }
 
-    private boolean hasColours() {
-        return allowsColours && isTerminal();
+    private boolean hasColors() {
+        return allowsColors && isTerminal();
     }
 
     /** Prints text as a single line, in the given color unless colors are disabled. */
-    public void printLine(Colour colour, String text) {
-        out.println((hasColours() ? colour : Colour.NONE).apply(oneLine(text)));
+    public void printLine(Color color, String text) {
+        out.println((hasColors() ? color : Color.NONE).apply(oneLine(text)));
         out.flush();
     }
 
@@ -135,7 +135,7 @@ public final class Printer {
         List<Map<String, @Nullable Object>> objects =
                 rows.stream().map(table::object).toList();
         switch (format) {
-            case TABLE -> out.print(table.text(rows, columns(), hasColours()));
+            case TABLE -> out.print(table.text(rows, columns(), hasColors()));
             case NDJSON -> objects.forEach(object -> out.println(printable(encode(object))));
             case JSON, YAML -> out.println(printable(encode(objects)));
         }

@@ -17,7 +17,7 @@ public final class Table<T> {
     private static final String GAP = "  ";
 
     private final List<Column<T>> columns = new ArrayList<>();
-    private final Map<String, Function<T, Colour>> colours = new HashMap<>();
+    private final Map<String, Function<T, Color>> colors = new HashMap<>();
     private int columnsMin = Integer.MAX_VALUE;
 
     /**
@@ -51,8 +51,8 @@ public final class Table<T> {
     }
 
     /** Sets the function that colors each cell of the most recently added column. */
-    public Table<T> colour(Function<T, Colour> colour) {
-        colours.put(columns.get(columns.size() - 1).key(), colour);
+    public Table<T> color(Function<T, Color> color) {
+        colors.put(columns.get(columns.size() - 1).key(), color);
         return this;
     }
 
@@ -74,7 +74,7 @@ public final class Table<T> {
      *
      * @param widthMax the width of the terminal, or 0 for no limit
      */
-    String text(List<T> rows, int widthMax, boolean hasColours) {
+    String text(List<T> rows, int widthMax, boolean hasColors) {
         List<Column<T>> shown =
                 columns.stream().filter(column -> column.title() != null).toList();
         List<List<String>> lines = new ArrayList<>();
@@ -94,10 +94,10 @@ public final class Table<T> {
             StringBuilder text = new StringBuilder();
             for (int i = 0; i < count; i++) {
                 String cell = lines.get(line).get(i);
-                Function<T, Colour> colour =
-                        hasColours && line > 0 ? colours.get(shown.get(i).key()) : null;
+                Function<T, Color> color =
+                        hasColors && line > 0 ? colors.get(shown.get(i).key()) : null;
                 text.append(
-                        colour == null ? cell : colour.apply(rows.get(line - 1)).apply(cell));
+                        color == null ? cell : color.apply(rows.get(line - 1)).apply(cell));
                 text.append(" ".repeat(widths[i] - cell.length())).append(GAP);
             }
             out.append(text.toString().stripTrailing()).append('\n');

@@ -9,7 +9,7 @@ import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Health;
 import dev.baton.cli.ensemble.MemberState;
-import dev.baton.cli.output.Colour;
+import dev.baton.cli.output.Color;
 import dev.baton.cli.output.OutputFormat;
 import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
@@ -91,7 +91,7 @@ public final class StatusCommand implements Callable<Integer> {
                 .column("ROLE", "role", MemberState::role)
                 .column("ADDRESS", "address", state -> state.address().toString())
                 .column("STATE", "state", state -> Diagnosis.of(state, ensemble).label())
-                .colour(state -> colourOf(Diagnosis.of(state, ensemble).level()))
+                .color(state -> colorOf(Diagnosis.of(state, ensemble).level()))
                 .column("LAG", "lagTransactions", state -> lagOf(state, leader))
                 .optionalColumns()
                 .column(
@@ -117,13 +117,13 @@ public final class StatusCommand implements Callable<Integer> {
             for (MemberState state : members) {
                 Stream.of(Diagnosis.of(state, ensemble).text(), state.waiting())
                         .filter(Objects::nonNull)
-                        .forEach(text -> printer.printLine(Colour.NONE, state.address() + " " + text));
+                        .forEach(text -> printer.printLine(Color.NONE, state.address() + " " + text));
             }
             Condition headline = health.verdict().findings().get(0).condition();
             for (Verdict.Finding finding : Health.conditionsOf(ensemble)) {
                 String text = finding.condition() == headline ? finding.detail() : finding.text();
                 if (!text.isEmpty()) {
-                    printer.printLine(Colour.NONE, text);
+                    printer.printLine(Color.NONE, text);
                 }
             }
         }
@@ -139,17 +139,17 @@ public final class StatusCommand implements Callable<Integer> {
         for (Verdict.Finding finding : verdict.findings()) {
             boolean isProblem = finding.level() == Verdict.Level.WARNING || finding.level() == Verdict.Level.ERROR;
             if (!isProblem && !finding.detail().isEmpty()) {
-                printer.printLine(Colour.NONE, finding.detail());
+                printer.printLine(Color.NONE, finding.detail());
             }
         }
-        printer.printLine(colourOf(verdict.level()), verdict.sentence());
+        printer.printLine(colorOf(verdict.level()), verdict.sentence());
     }
 
-    private static Colour colourOf(Verdict.Level level) {
+    private static Color colorOf(Verdict.Level level) {
         return switch (level) {
-            case GOOD -> Colour.NONE;
-            case UNKNOWN, WARNING -> Colour.YELLOW;
-            case ERROR -> Colour.RED;
+            case GOOD -> Color.NONE;
+            case UNKNOWN, WARNING -> Color.YELLOW;
+            case ERROR -> Color.RED;
         };
     }
 

@@ -255,7 +255,7 @@ class BatonMainTest {
     }
 
     @Test
-    void onlyATerminalShowsColours() {
+    void onlyATerminalShowsColors() {
         assertThat(statusAt(80, Map.of())).contains("\033[31mUNREACHABLE\033[0m  -", "\033[31mNo server is reachable.");
         assertThat(statusAt(80, Map.of("NO_COLOR", "1"))).doesNotContain("\033");
         assertThat(statusAt(80, Map.of("TERM", "dumb"))).doesNotContain("\033");

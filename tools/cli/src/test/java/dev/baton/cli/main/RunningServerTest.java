@@ -794,7 +794,7 @@ class RunningServerTest {
     }
 
     @Test
-    void aDryRunOfUndoSummarisesEachSubtree() throws InterruptedException {
+    void aDryRunOfUndoSummarizesEachSubtree() throws InterruptedException {
         create("/u", "");
         create("/u/leaf", "1");
         createChildren("/u/old", 30);

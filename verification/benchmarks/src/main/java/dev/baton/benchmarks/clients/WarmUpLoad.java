@@ -14,7 +14,7 @@ import java.util.function.IntFunction;
 
 /**
  * Warms up a freshly started server, so that its JIT compiler does not distort the comparison of clients. The load
- * comes from the load generator, so it favours neither client.
+ * comes from the load generator, so it favors neither client.
  */
 final class WarmUpLoad {
     private static final int CONNECTIONS = 50;

@@ -6,7 +6,7 @@ import com.sun.security.auth.module.Krb5LoginModule;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.SaslOptions;
-import dev.baton.integration.harness.KeyDistributionCentre;
+import dev.baton.integration.harness.KeyDistributionCenter;
 import dev.baton.testing.harness.ServerLogs;
 import dev.baton.testing.harness.ServerProduct;
 import dev.baton.testing.harness.ServerSettings;
@@ -45,13 +45,13 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests Kerberos authentication of both clients against both servers. The key distribution center runs in this process.
  */
 @Timeout(180)
-@ResourceLock(KeyDistributionCentre.JVM_CONFIGURATION)
+@ResourceLock(KeyDistributionCenter.JVM_CONFIGURATION)
 @ExtendWith(ServerLogs.class)
 @ParameterizedClass(name = "{0}")
 @MethodSource("setups")
 @Tag("extended")
 class KerberosIT {
-    private static final String REALM = KeyDistributionCentre.REALM;
+    private static final String REALM = KeyDistributionCenter.REALM;
 
     /**
      * The name of the JAAS section. It is not the default name, which Apache's clients in other suites would pick up.
@@ -63,7 +63,7 @@ class KerberosIT {
     @TempDir
     static Path dir;
 
-    private static KeyDistributionCentre kdc;
+    private static KeyDistributionCenter kdc;
     private static Path krb5;
     private static Path keyTab;
     private static ServerUnderTest running;
@@ -83,11 +83,11 @@ class KerberosIT {
     }
 
     @BeforeAll
-    static void startKeyDistributionCentre() throws KrbException, LoginException {
-        kdc = KeyDistributionCentre.start(dir);
+    static void startKeyDistributionCenter() throws KrbException, LoginException {
+        kdc = KeyDistributionCenter.start(dir);
         keyTab = kdc.createKeys("all.keytab", SERVER, "alice@" + REALM, "worker/node1@" + REALM);
         krb5 = kdc.configuration(Duration.ofHours(8));
-        System.setProperty(KeyDistributionCentre.JVM_CONFIGURATION, krb5.toString());
+        System.setProperty(KeyDistributionCenter.JVM_CONFIGURATION, krb5.toString());
         // The JDK caches the Kerberos configuration, and an earlier suite in this JVM may have loaded another one, so
         // force a refresh.
         Krb5LoginModule login = new Krb5LoginModule();
@@ -98,14 +98,14 @@ class KerberosIT {
     }
 
     @AfterAll
-    static void stopKeyDistributionCentre() throws KrbException {
+    static void stopKeyDistributionCenter() throws KrbException {
         kdc.close();
     }
 
     @BeforeParameterizedClassInvocation
     static void start(Setup setup) throws IOException {
         Path jaas =
-                Files.writeString(dir.resolve("server.conf"), KeyDistributionCentre.section("Server", keyTab, SERVER));
+                Files.writeString(dir.resolve("server.conf"), KeyDistributionCenter.section("Server", keyTab, SERVER));
         ServerSettings settings = ServerSettings.forSuites()
                 .withConfig("authProvider.1", "org.apache.zookeeper.server.auth.SASLAuthenticationProvider")
                 .withConfig("kerberos.removeHostFromPrincipal", String.valueOf(setup.shortNames()))
@@ -155,7 +155,7 @@ class KerberosIT {
 
     private static List<String> apacheUsers(String principal) throws Exception {
         Path jaas =
-                Files.writeString(dir.resolve("client.conf"), KeyDistributionCentre.section(LOGIN, keyTab, principal));
+                Files.writeString(dir.resolve("client.conf"), KeyDistributionCenter.section(LOGIN, keyTab, principal));
         ZKClientConfig config = new ZKClientConfig();
         config.setProperty("zookeeper.server.principal", SERVER);
         config.setProperty("zookeeper.sasl.clientconfig", LOGIN);

@@ -98,7 +98,7 @@ final class VirtualThreadsProgram {
     }
 
     private static void theCheckFindsAPinnedCarrier() throws Exception {
-        Running pinned = waiting("initialiser", Pinning::new);
+        Running pinned = waiting("initializer", Pinning::new);
         Running other = start(() -> {});
         other.thread().join(200);
         assertThat(other.result()).isNotDone();

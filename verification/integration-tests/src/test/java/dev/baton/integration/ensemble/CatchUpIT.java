@@ -67,7 +67,7 @@ class CatchUpIT {
         try (EnsembleUnderTest ensemble = started(BATON, APACHE, APACHE)) {
             missLargeWrites(ensemble);
 
-            assertThat(ensemble.wasSynchronised(1, "DIFF")).isTrue();
+            assertThat(ensemble.wasSynchronized(1, "DIFF")).isTrue();
             assertValue(ensemble, 1, "last");
             assertThat(ensemble.member(1).log()).doesNotContain("abandoned", "differs");
         }

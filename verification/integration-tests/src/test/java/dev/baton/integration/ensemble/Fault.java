@@ -99,7 +99,7 @@ enum Fault {
         }
     },
     /** The newest log is damaged while the member is stopped. The member must not serve incomplete data. */
-    SPOILT_LOG {
+    SPOILED_LOG {
         @Override
         void strike(EnsembleUnderTest ensemble, Ledger ledger) {
             int id = follower(ensemble);
@@ -134,7 +134,7 @@ enum Fault {
     private static final int PROOF = 50;
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final int SPOILT_LOG_BYTES_MIN = 8_192;
+    private static final int SPOILED_LOG_BYTES_MIN = 8_192;
     private static final long DISK_BYTES = 32 << 10;
     private static final Logger LOG = LoggerFactory.getLogger(Fault.class);
 
@@ -175,7 +175,7 @@ enum Fault {
         await("a log with enough records to corrupt")
                 .atMost(LIMIT)
                 .pollInterval(Duration.ofMillis(50))
-                .until(() -> LogDamage.in(ensemble.member(id)).usedBytes() > SPOILT_LOG_BYTES_MIN);
+                .until(() -> LogDamage.in(ensemble.member(id)).usedBytes() > SPOILED_LOG_BYTES_MIN);
         ensemble.kill(id);
         ledger.awaitProgress(PROOF);
         return LogDamage.in(ensemble.member(id));

@@ -5,7 +5,7 @@ import static dev.baton.testing.harness.EnsembleUnderTest.Part.BATON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.baton.integration.harness.KeyDistributionCentre;
+import dev.baton.integration.harness.KeyDistributionCenter;
 import dev.baton.testing.harness.EnsembleUnderTest;
 import dev.baton.testing.harness.EnsembleUnderTest.Part;
 import dev.baton.testing.harness.ServerLogs;
@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests Kerberos between members of Baton and Apache ZooKeeper. Each member has only its own key.
  */
 @Timeout(300)
-@ResourceLock(KeyDistributionCentre.JVM_CONFIGURATION)
+@ResourceLock(KeyDistributionCenter.JVM_CONFIGURATION)
 @ExtendWith(ServerLogs.class)
 @EnabledIfSystemProperty(named = "baton.full", matches = "true")
 @Tag("extended")
@@ -52,23 +52,23 @@ class KerberosEnsembleIT {
     @TempDir
     static Path dir;
 
-    private static KeyDistributionCentre kdc;
+    private static KeyDistributionCenter kdc;
 
     @BeforeAll
-    static void startKeyDistributionCentre() throws KrbException {
-        kdc = KeyDistributionCentre.start(dir);
+    static void startKeyDistributionCenter() throws KrbException {
+        kdc = KeyDistributionCenter.start(dir);
         for (int id = 1; id <= 3; id++) {
             kdc.createKeys("member" + id + ".test.keytab", principal("member" + id + ".test"));
         }
     }
 
     @AfterAll
-    static void stopKeyDistributionCentre() throws KrbException {
+    static void stopKeyDistributionCenter() throws KrbException {
         kdc.close();
     }
 
     private static String principal(String host) {
-        return "zkquorum/" + host + "@" + KeyDistributionCentre.REALM;
+        return "zkquorum/" + host + "@" + KeyDistributionCenter.REALM;
     }
 
     /** Configures a member to accept others with its own host's key, but to log in with another host's key. */
@@ -77,8 +77,8 @@ class KerberosEnsembleIT {
         try {
             Path jaas = Files.writeString(
                     Files.createTempFile(dir, "member", ".conf"),
-                    KeyDistributionCentre.section("QuorumServer", dir.resolve(own + ".keytab"), principal(own))
-                            + KeyDistributionCentre.section(
+                    KeyDistributionCenter.section("QuorumServer", dir.resolve(own + ".keytab"), principal(own))
+                            + KeyDistributionCenter.section(
                                     "QuorumLearner", dir.resolve(learnerHost + ".keytab"), principal(learnerHost)));
             return settings.withProperty("java.security.auth.login.config", jaas.toString());
         } catch (IOException e) {

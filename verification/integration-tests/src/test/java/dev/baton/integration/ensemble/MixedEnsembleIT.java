@@ -206,7 +206,7 @@ class MixedEnsembleIT {
         ensemble.kill(1);
         write(ensemble, "/diff-", 30);
         ensemble.restart(1);
-        awaitSynchronised(ensemble, 1, "DIFF");
+        awaitSynchronized(ensemble, 1, "DIFF");
         EnsembleChecks.equalTrees(ensemble);
     }
 
@@ -214,9 +214,9 @@ class MixedEnsembleIT {
      * Waits for a line in the log of the member. The member writes it before it serves, but a pipe can deliver it
      * later.
      */
-    private static void awaitSynchronised(EnsembleUnderTest ensemble, int id, String by) {
+    private static void awaitSynchronized(EnsembleUnderTest ensemble, int id, String by) {
         await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(ensemble.wasSynchronised(id, by))
+                .untilAsserted(() -> assertThat(ensemble.wasSynchronized(id, by))
                         .as("by %s, says %s", by, ensemble.member(id).log())
                         .isTrue());
     }
@@ -236,7 +236,7 @@ class MixedEnsembleIT {
         ensemble.awaitServing();
         write(ensemble, "/snap-more-", 5);
         ensemble.restart(1);
-        awaitSynchronised(ensemble, 1, "SNAP");
+        awaitSynchronized(ensemble, 1, "SNAP");
         EnsembleChecks.equalTrees(ensemble);
     }
 
@@ -274,7 +274,7 @@ class MixedEnsembleIT {
         // The old leader must rejoin before the new leader commits a write. If it rejoined later, an Apache leader
         // would send a snapshot, since Apache uses TRUNC only within one epoch.
         ensemble.restart(1);
-        awaitSynchronised(ensemble, 1, "TRUNC");
+        awaitSynchronized(ensemble, 1, "TRUNC");
         write(ensemble, "/trunc-", 5);
         try (ClientUnderTest after = ClientKind.BATON.connect(ensemble.member(1).connectString())) {
             after.sync("/");

@@ -301,7 +301,7 @@ final class ClientCases {
                 (client, root) -> client.reconfig("server.5=127.0.0.1:1234:1236;1237"));
     }
 
-    /** Sets a hard quota on the test's znode, which itself counts towards the quota. */
+    /** Sets a hard quota on the test's znode, which itself counts toward the quota. */
     private static ClientCase.Step quota(String limit) {
         return (client, stranger, root) -> PairingSuite.setQuota(client, root, "count=-1,bytes=-1=;" + limit);
     }

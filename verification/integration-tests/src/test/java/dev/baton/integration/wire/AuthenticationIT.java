@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.data.Acl;
 import dev.baton.data.ErrorCode;
-import dev.baton.integration.harness.KeyDistributionCentre;
+import dev.baton.integration.harness.KeyDistributionCenter;
 import dev.baton.integration.harness.RawConnection;
 import dev.baton.integration.harness.RawConnection.Reply;
 import dev.baton.testing.harness.ServerLogs;
@@ -140,7 +140,7 @@ class AuthenticationIT {
 
     /** Apache's client reconnects endlessly if the reply to its token has no body. */
     @Test
-    @ResourceLock(KeyDistributionCentre.JVM_CONFIGURATION)
+    @ResourceLock(KeyDistributionCenter.JVM_CONFIGURATION)
     void theClientOfApacheSeesThatItsPasswordIsWrong() throws Exception {
         Path jaas = Files.writeString(
                 dir.resolve("client.conf"),

@@ -329,7 +329,7 @@ public final class FaultInjector {
             case ISOLATE_OUT -> cut(CoveragePoint.FAULT_ISOLATE_OUT, nanos, (a, b) -> a == server);
             case SPLIT ->
                 cut(CoveragePoint.FAULT_SPLIT, nanos, (a, b) -> side(a, fault.amount()) != side(b, fault.amount()));
-            case RING -> cut(CoveragePoint.FAULT_RING, nanos, (a, b) -> !areNeighbours(a, b));
+            case RING -> cut(CoveragePoint.FAULT_RING, nanos, (a, b) -> !areNeighbors(a, b));
             case BRIDGE ->
                 cut(
                         CoveragePoint.FAULT_BRIDGE,
@@ -350,7 +350,7 @@ public final class FaultInjector {
         return mask >> (server.address() - 1) & 1;
     }
 
-    private boolean areNeighbours(SimServer a, SimServer b) {
+    private boolean areNeighbors(SimServer a, SimServer b) {
         int distance = Math.abs(a.address() - b.address());
         return distance == 1 || distance == servers.size() - 1;
     }

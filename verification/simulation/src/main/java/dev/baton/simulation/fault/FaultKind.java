@@ -31,7 +31,7 @@ public enum FaultKind {
     ISOLATE_OUT(4),
     /** The network splits into two groups. The fault's amount is a bit mask that selects the members of one group. */
     SPLIT(4),
-    /** Each member reaches only its two neighbours. */
+    /** Each member reaches only its two neighbors. */
     RING(2),
     /** The network splits into two halves, and only the target reaches both. */
     BRIDGE(2),

@@ -99,11 +99,11 @@ public final class FaultPlan {
     private int[] weights() {
         FaultKind[] kinds = FaultKind.values();
         int[] weights = new int[kinds.length];
-        boolean favourites = random.oneIn(2);
+        boolean favorites = random.oneIn(2);
         for (FaultKind kind : kinds) {
             int weight = kind == FaultKind.CLOCK_FAST && !fastClocks ? 0 : kind.weight();
-            boolean favourite = favourites && kind.weight() > 0 && random.oneIn(6);
-            weights[kind.ordinal()] = favourite ? weight * 8 : weight;
+            boolean favorite = favorites && kind.weight() > 0 && random.oneIn(6);
+            weights[kind.ordinal()] = favorite ? weight * 8 : weight;
         }
         return weights;
     }
@@ -128,7 +128,7 @@ public final class FaultPlan {
         return new Fault(at, kind, target, other, duration(kind), amount(kind));
     }
 
-    /** Returns a random target, biased towards the leader because most problems involve it. */
+    /** Returns a random target, biased toward the leader because most problems involve it. */
     private int member() {
         return random.oneIn(3) ? Fault.LEADER : 1 + random.nextInt(members);
     }

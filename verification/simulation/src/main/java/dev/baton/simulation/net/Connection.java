@@ -20,16 +20,16 @@ public final class Connection {
     private final Network network;
     private final int port;
     private final Stream toListener;
-    private final Stream toDialler;
+    private final Stream toDialer;
 
     /** Whether the accepting side has sent anything. */
     private boolean answered;
 
-    Connection(Network network, Host dialler, Receiver atDialler, Host listener, int port) {
+    Connection(Network network, Host dialer, Receiver atDialer, Host listener, int port) {
         this.network = network;
         this.port = port;
-        toListener = new Stream(dialler, listener, null);
-        toDialler = new Stream(listener, dialler, atDialler);
+        toListener = new Stream(dialer, listener, null);
+        toDialer = new Stream(listener, dialer, atDialer);
     }
 
     /** Returns the port on which the connection was accepted. */
@@ -37,7 +37,7 @@ public final class Connection {
         return port;
     }
 
-    public Host dialler() {
+    public Host dialer() {
         return toListener.from;
     }
 
@@ -47,7 +47,7 @@ public final class Connection {
 
     /** Returns the host at the other end of the connection. */
     public Host other(Host side) {
-        return side == dialler() ? listener() : dialler();
+        return side == dialer() ? listener() : dialer();
     }
 
     /** Sends a packet after all earlier ones. */
@@ -91,30 +91,30 @@ public final class Connection {
 
     /** Drops all packets from now on, without notifying either side. */
     void vanish() {
-        vanish(dialler());
+        vanish(dialer());
         vanish(listener());
     }
 
     /** Breaks the connection. Each side notices it at a different time. */
     public void reset() {
         toListener.closeBehind(true);
-        toDialler.closeBehind(true);
+        toDialer.closeBehind(true);
     }
 
     /** Returns whether one of the ends may still receive something. */
     boolean isOpen() {
-        return !toListener.deaf || !toDialler.deaf;
+        return !toListener.deaf || !toDialer.deaf;
     }
 
     void drain() {
         toListener.drain();
-        toDialler.drain();
+        toDialer.drain();
     }
 
     /** Sends the bytes that are queued behind a bandwidth limit at full speed. */
     void unthrottle() {
         toListener.unthrottle();
-        toDialler.unthrottle();
+        toDialer.unthrottle();
     }
 
     /** Tells one side whether its send buffer is full. */
@@ -128,7 +128,7 @@ public final class Connection {
     }
 
     private Stream streamFrom(Host side) {
-        return side == dialler() ? toListener : toDialler;
+        return side == dialer() ? toListener : toDialer;
     }
 
     /** One direction of the connection. */
@@ -209,7 +209,7 @@ public final class Connection {
             if (packets.isEmpty()) {
                 return;
             }
-            Traffic traffic = new Traffic(dialler(), listener(), port, this == toDialler, /* connecting= */ false);
+            Traffic traffic = new Traffic(dialer(), listener(), port, this == toDialer, /* connecting= */ false);
             if (network.isCut(from, to) || network.isBlocked(traffic)) {
                 network.waitsForHealing(Connection.this);
                 return;
@@ -233,7 +233,7 @@ public final class Connection {
                 }
                 return;
             }
-            if (this == toDialler && !answered && what != Fin.INSTANCE) {
+            if (this == toDialer && !answered && what != Fin.INSTANCE) {
                 answered = true;
                 network.answered(from, to);
             }

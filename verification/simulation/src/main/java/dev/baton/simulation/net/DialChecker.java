@@ -49,9 +49,9 @@ final class DialChecker {
      * Records that two members have talked over a new connection. This answers the attempts of both: on the election
      * port, the member with the lower ID only asks the other one to connect back, and gets its answer that way.
      */
-    void answered(Host dialler, Host listener) {
-        forgetAttempts(dialler, listener);
-        forgetAttempts(listener, dialler);
+    void answered(Host dialer, Host listener) {
+        forgetAttempts(dialer, listener);
+        forgetAttempts(listener, dialer);
     }
 
     private void forgetAttempts(Host from, Host to) {

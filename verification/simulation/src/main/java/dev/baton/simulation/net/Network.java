@@ -219,7 +219,7 @@ public final class Network {
     public boolean resetOne(Host host, boolean silently) {
         connections.removeIf(connection -> !connection.isOpen());
         List<Connection> own = connections.stream()
-                .filter(connection -> connection.dialler() == host || connection.listener() == host)
+                .filter(connection -> connection.dialer() == host || connection.listener() == host)
                 .toList();
         if (own.isEmpty()) {
             return false;
@@ -247,8 +247,8 @@ public final class Network {
     public List<Connection> between(Host a, Host b) {
         return connections.stream()
                 .filter(Connection::isOpen)
-                .filter(connection -> connection.dialler() == a && connection.listener() == b
-                        || connection.dialler() == b && connection.listener() == a)
+                .filter(connection -> connection.dialer() == a && connection.listener() == b
+                        || connection.dialer() == b && connection.listener() == a)
                 .toList();
     }
 
@@ -256,7 +256,7 @@ public final class Network {
     public void resetAll(Host host) {
         connections.removeIf(connection -> !connection.isOpen());
         for (Connection connection : List.copyOf(connections)) {
-            if (connection.dialler() == host || connection.listener() == host) {
+            if (connection.dialer() == host || connection.listener() == host) {
                 connection.reset();
             }
         }
@@ -265,7 +265,7 @@ public final class Network {
     /** Drops all connections of a dead process. If its machine lost power, the peers are not notified. */
     public void dropAll(Host host, boolean silently) {
         for (Connection connection : connections) {
-            if (connection.dialler() == host || connection.listener() == host) {
+            if (connection.dialer() == host || connection.listener() == host) {
                 if (silently) {
                     connection.vanish(host);
                 } else {
@@ -313,8 +313,8 @@ public final class Network {
     }
 
     /** Records that a listener has sent something to the host that connected to it. */
-    void answered(Host listener, Host dialler) {
-        attempts.answered(dialler, listener);
+    void answered(Host listener, Host dialer) {
+        attempts.answered(dialer, listener);
     }
 
     /** Returns a random delay, which is mostly short and sometimes long. */

@@ -804,7 +804,7 @@ public final class SimServer implements SocketOwner {
     @Override
     public Receiver accept(Connection connection) {
         if (connection.port() == Network.CLIENT_PORT) {
-            clients.put(connection.dialler().address(), connection.dialler());
+            clients.put(connection.dialer().address(), connection.dialer());
         }
         return running().sockets.accept(connection);
     }

@@ -118,7 +118,7 @@ abstract class RecipeProgram implements Program {
             deed();
         }
         if (recipeWorkloads.vandals && !recipeWorkloads.isCalming() && random.oneIn(VANDALISM_ONE_IN)) {
-            vandalise();
+            vandalize();
         }
         if (!recipeWorkloads.isCalming() && !recipeWorkloads.workload.isRoutine() && random.oneIn(CLOSES_ONE_IN)) {
             recipeWorkloads.reached(CoveragePoint.RECIPE_CLIENT_CLOSED);
@@ -131,7 +131,7 @@ abstract class RecipeProgram implements Program {
      * Manually deletes a random znode of the recipe. Half of the time it first modifies the znode, so that its watchers
      * must read it again, and then deletes a second znode before they can have read the first.
      */
-    private void vandalise() {
+    private void vandalize() {
         List<String> victims = new ArrayList<>();
         for (RecipeProgram other : recipeWorkloads.programs) {
             for (String path : recipeWorkloads.historyChecker.tree().ephemeralsOf(other.process.sessionId())) {

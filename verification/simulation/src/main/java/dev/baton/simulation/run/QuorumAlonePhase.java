@@ -239,7 +239,7 @@ final class QuorumAlonePhase {
                 case QUORUM_LINK_FAILING -> blockPort(server, Network.QUORUM_PORT);
                 case ELECTION_LINK_FAILING -> blockPort(server, Network.ELECTION_PORT);
                 case NO_NEW_INBOUND -> network.block(traffic -> traffic.connecting() && traffic.listener() == server);
-                case NO_NEW_OUTBOUND -> network.block(traffic -> traffic.connecting() && traffic.dialler() == server);
+                case NO_NEW_OUTBOUND -> network.block(traffic -> traffic.connecting() && traffic.dialer() == server);
                 case SOME_PORTS_BLOCKED ->
                     servers.stream().filter(other -> other != server).forEach(other -> {
                         blockSomePorts(server, other);
@@ -269,7 +269,7 @@ final class QuorumAlonePhase {
         cluster.network().block(traffic -> traffic.listener() == server && traffic.port() == port);
     }
 
-    private void blockSomePorts(SimServer dialler, SimServer listener) {
+    private void blockSomePorts(SimServer dialer, SimServer listener) {
         for (int port : List.of(Network.QUORUM_PORT, Network.ELECTION_PORT)) {
             if (random.oneIn(2)) {
                 boolean reply = random.oneIn(2);
@@ -280,13 +280,13 @@ final class QuorumAlonePhase {
                                 .formatted(
                                         reply ? "replies" : "requests",
                                         onlyNew ? "new" : "all",
-                                        dialler.address(),
+                                        dialer.address(),
                                         listener.address(),
                                         port));
-                cluster.network().block(new Traffic(dialler, listener, port, reply, /* connecting= */ true)::equals);
+                cluster.network().block(new Traffic(dialer, listener, port, reply, /* connecting= */ true)::equals);
                 if (!onlyNew) {
                     cluster.network()
-                            .block(new Traffic(dialler, listener, port, reply, /* connecting= */ false)::equals);
+                            .block(new Traffic(dialer, listener, port, reply, /* connecting= */ false)::equals);
                 }
             }
         }

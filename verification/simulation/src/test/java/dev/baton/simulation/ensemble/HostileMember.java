@@ -98,7 +98,7 @@ final class HostileMember implements Host {
 
     @Override
     public Receiver accept(Connection connection) {
-        Socket socket = new Socket(new Port(connection.dialler().address(), connection.port()));
+        Socket socket = new Socket(new Port(connection.dialer().address(), connection.port()));
         socket.connection = connection;
         socket.awaitsHello = connection.port() == Network.ELECTION_PORT;
         return socket;
@@ -201,7 +201,7 @@ final class HostileMember implements Host {
                 // A member with a lower id only connects to ask for a connection in the other direction.
                 awaitsHello = false;
                 if (port.host() < address) {
-                    connect(connection.dialler(), Network.ELECTION_PORT);
+                    connect(connection.dialer(), Network.ELECTION_PORT);
                 }
             } else if (inSnapshot) {
                 inSnapshot = false;

@@ -135,7 +135,7 @@ final class HostilePeers {
                 epoch = ((PeerMessage.LearnerInfo) heard).acceptedEpoch() + 1;
                 due.add(new PeerMessage.LeaderInfo(Zxid.start(epoch), PROTOCOL, peerVersion(), EnsembleId.NONE));
             }
-            case ACK_EPOCH -> synchronise(due, ((PeerMessage.AckEpoch) heard).lastZxid());
+            case ACK_EPOCH -> synchronize(due, ((PeerMessage.AckEpoch) heard).lastZxid());
             case ACK -> acknowledged(due, ((PeerMessage.Ack) heard).zxid());
             case LEADER_INFO -> {
                 epoch = ((PeerMessage.LeaderInfo) heard).epoch();
@@ -173,7 +173,7 @@ final class HostilePeers {
         }
     }
 
-    private void synchronise(ArrayDeque<PeerMessage> due, long lastZxid) {
+    private void synchronize(ArrayDeque<PeerMessage> due, long lastZxid) {
         last = lastZxid;
         switch (random.nextInt(4)) {
             case 0 -> {

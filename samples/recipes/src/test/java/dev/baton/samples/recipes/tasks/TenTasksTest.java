@@ -85,8 +85,8 @@ class TenTasksTest {
     void cachesASubtree(BatonClient client) throws Exception {
         client.create("/settings", null, CreateOptions.DEFAULT.withOverwrite());
         try (var cache = new TenTasks(client, ledger).cache()) {
-            client.create("/settings/colour", new byte[0]);
-            awaitSeen("/settings/colour");
+            client.create("/settings/color", new byte[0]);
+            awaitSeen("/settings/color");
         }
     }
 

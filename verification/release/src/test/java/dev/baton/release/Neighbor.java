@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 
 /**
  * An existing application that adds Baton and its test kit. Its build has no parent of ours, and pins none of Baton's
- * dependencies. Its tests are in the resource directory {@code neighbours}.
+ * dependencies. Its tests are in the resource directory {@code neighbors}.
  */
-enum Neighbour {
+enum Neighbor {
     /** Has Netty 4.1, and a logging backend for SLF4J 1.7. */
     CURATOR(
             "baton-recipes",
@@ -60,14 +60,14 @@ enum Neighbour {
     private final List<String> libraries;
     private final List<String> tests;
 
-    Neighbour(String baton, String bom, List<String> libraries, List<String> tests) {
+    Neighbor(String baton, String bom, List<String> libraries, List<String> tests) {
         this.baton = "dev.baton:" + baton;
         this.bom = bom;
         this.libraries = libraries;
         this.tests = tests;
     }
 
-    Neighbour(String starter, String springBoot) {
+    Neighbor(String starter, String springBoot) {
         this(
                 starter,
                 "org.springframework.boot:spring-boot-dependencies:" + springBoot,
@@ -125,7 +125,7 @@ enum Neighbour {
     }
 
     static String resource(String name) throws IOException {
-        try (InputStream in = Neighbour.class.getResourceAsStream("/neighbours/" + name + ".txt")) {
+        try (InputStream in = Neighbor.class.getResourceAsStream("/neighbors/" + name + ".txt")) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }

@@ -1,14 +1,14 @@
 package dev.baton.cli.output;
 
 /** The colors that highlight text that needs the operator's attention. */
-public enum Colour {
+public enum Color {
     NONE(""),
     YELLOW("\033[33m"),
     RED("\033[31m");
 
     private final String sequence;
 
-    Colour(String sequence) {
+    Color(String sequence) {
         this.sequence = sequence;
     }
 

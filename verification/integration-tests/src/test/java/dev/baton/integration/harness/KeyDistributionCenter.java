@@ -11,7 +11,7 @@ import org.apache.kerby.kerberos.kerb.KrbException;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
 
 /** An in-process Kerberos key distribution center (KDC) with one realm. */
-public final class KeyDistributionCentre implements AutoCloseable {
+public final class KeyDistributionCenter implements AutoCloseable {
     public static final String REALM = "EXAMPLE.COM";
 
     /** The system property for this JVM's Kerberos configuration. Suites that set it also use it as a resource lock. */
@@ -21,14 +21,14 @@ public final class KeyDistributionCentre implements AutoCloseable {
     private final FaultProxy link;
     private final SimpleKdcServer server;
 
-    private KeyDistributionCentre(Path directory, int port, SimpleKdcServer server) {
+    private KeyDistributionCenter(Path directory, int port, SimpleKdcServer server) {
         this.directory = directory;
         this.link = FaultProxy.to("localhost:" + port);
         this.server = server;
     }
 
     /** Starts the KDC, which keeps its files in this directory. */
-    public static KeyDistributionCentre start(Path directory) throws KrbException {
+    public static KeyDistributionCenter start(Path directory) throws KrbException {
         int port = Ports.free();
         SimpleKdcServer server = new SimpleKdcServer();
         server.setWorkDir(directory.toFile());
@@ -39,7 +39,7 @@ public final class KeyDistributionCentre implements AutoCloseable {
         server.setKdcTcpPort(port);
         server.init();
         server.start();
-        return new KeyDistributionCentre(directory, port, server);
+        return new KeyDistributionCenter(directory, port, server);
     }
 
     /** Creates principals in the realm, and returns a keytab with their keys. */
