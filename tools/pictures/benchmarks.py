@@ -2,7 +2,7 @@
 import json
 import re
 
-from svg import GREEN, GREY, INK, MUTED, element, line, picture, text
+from svg import GREEN, GRAY, INK, MUTED, element, line, picture, text
 
 METRICS = {
     "THROUGHPUT": "operations", "P50": "latency p50", "P99": "latency p99", "CPU": "server CPU", "DISK": "written to disk",
@@ -31,10 +31,10 @@ def bars(y, name, detail, row):
     scale = BAR_WIDTH_MAX / max(row["baton"]["max"], row["apache"]["max"])
     parts = [line(f"M20 {y}H840"), text(20, y + 23, name, font_weight=600), text(20, y + 42, detail, MUTED, font_size=12.5),
              text(840, y + 33, number(row["ratio"]) + "×", font_size=16, font_weight=600, text_anchor="end")]
-    for top, side, colour in ((y + 9, "baton", GREEN), (y + 29, "apache", GREY)):
+    for top, side, color in ((y + 9, "baton", GREEN), (y + 29, "apache", GRAY)):
         low, length, high = (round(row[side][key] * scale) for key in ("min", "median", "max"))
         parts.append(text(BAR_LEFT - 8, top + 13, side.capitalize(), MUTED, font_size=12.5, text_anchor="end"))
-        parts.append(element("rect", x=BAR_LEFT, y=top, width=length, height=16, rx=2, fill=colour))
+        parts.append(element("rect", x=BAR_LEFT, y=top, width=length, height=16, rx=2, fill=color))
         if row[side]["rounds"] > 1:
             parts.append(line(f"M{BAR_LEFT + low} {top + 4}v8m0 -4H{BAR_LEFT + high}m0 -4v8", INK))
         unit = {"1/s": "/s"}.get(row["unit"], " " + row["unit"].replace("us", "µs"))

@@ -1,5 +1,5 @@
 """The fencing diagram and the recipe diagrams, with znodes on the left and clients on the right."""
-from svg import ABSENT, BAD, BLUE, GOOD, GREEN, GREY, MONO, MUTED, PLAIN, RED, arrow, box, line, picture, text
+from svg import ABSENT, BAD, BLUE, GOOD, GREEN, GRAY, MONO, MUTED, PLAIN, RED, arrow, box, line, picture, text
 
 ZNODE_RIGHT, CLIENT_LEFT = 330, 510
 
@@ -37,11 +37,11 @@ def middle(row):
 
 def tree(row, path, *children):
     """Draws a path, and its children in the next rows. A child is a pair of name and style."""
-    parts = [box(20, middle(row) - 18, ZNODE_RIGHT - 20, "", {"fill": "#ffffff", "stroke": GREY}),
+    parts = [box(20, middle(row) - 18, ZNODE_RIGHT - 20, "", {"fill": "#ffffff", "stroke": GRAY}),
              text(32, middle(row) + 5, path, font_family=MONO, font_size=13, font_weight=600)]
     for number, (name, style) in enumerate(children, 1):
         y = middle(row + number)
-        parts += [line(f"M38 {middle(row) + 18}V{y}H56", GREY), box(56, y - 18, ZNODE_RIGHT - 56, "", style),
+        parts += [line(f"M38 {middle(row) + 18}V{y}H56", GRAY), box(56, y - 18, ZNODE_RIGHT - 56, "", style),
                   text(68, y + 5, name, font_family=MONO, font_size=13)]
     return parts
 

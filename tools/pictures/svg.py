@@ -1,16 +1,16 @@
-"""The colours and shapes that all images share. Each image has its own background, so it suits light and dark pages."""
+"""The colors and shapes that all images share. Each image has its own background, so it suits light and dark pages."""
 from html import escape
 
 WIDTH = 860
-INK, MUTED, RULE, GREY = "#1f2328", "#57606a", "#d0d7de", "#8c959f"
+INK, MUTED, RULE, GRAY = "#1f2328", "#57606a", "#d0d7de", "#8c959f"
 GREEN, RED, BLUE = "#1a7f37", "#cf222e", "#0969da"
 SANS = "system-ui, -apple-system, Segoe UI, Helvetica, Arial, sans-serif"
 MONO = "ui-monospace, SFMono-Regular, Menlo, Consolas, DejaVu Sans Mono, monospace"
 
 GOOD = {"fill": "#dafbe1", "stroke": GREEN}
 BAD = {"fill": "#ffebe9", "stroke": RED}
-PLAIN = {"fill": "#f6f8fa", "stroke": GREY}
-ABSENT = {"fill": "#eaeef2", "stroke": GREY, "stroke_dasharray": "5 4"}
+PLAIN = {"fill": "#f6f8fa", "stroke": GRAY}
+ABSENT = {"fill": "#eaeef2", "stroke": GRAY, "stroke_dasharray": "5 4"}
 
 
 def element(name, content="", **attributes):
@@ -32,15 +32,15 @@ def line(path, stroke=RULE, **attributes):
     return element("path", d=path, stroke=stroke, fill="none", **attributes)
 
 
-def arrow(path, colour):
-    return line(path, colour, stroke_width=2, marker_end=f"url(#head-{colour[1:]})")
+def arrow(path, color):
+    return line(path, color, stroke_width=2, marker_end=f"url(#head-{color[1:]})")
 
 
 def picture(title, height, parts, background="#ffffff"):
     """Returns a complete SVG document. The title is the image's text alternative."""
-    heads = [element("marker", element("path", d="M0 0L10 5L0 10z", fill=colour), id=f"head-{colour[1:]}",
+    heads = [element("marker", element("path", d="M0 0L10 5L0 10z", fill=color), id=f"head-{color[1:]}",
                      viewBox="0 0 10 10", refX=9, refY=5, markerWidth=7, markerHeight=7, orient="auto")
-             for colour in (GREEN, RED, BLUE) if any(f"#head-{colour[1:]}" in part for part in parts)]
+             for color in (GREEN, RED, BLUE) if any(f"#head-{color[1:]}" in part for part in parts)]
     frame = element("rect", x=0.5, y=0.5, width=WIDTH - 1, height=height - 1, rx=8, fill=background, stroke=RULE)
     content = [element("title", escape(title, quote=False), id="title"), *heads, frame, *parts]
     return element("svg", "\n  " + "\n  ".join(content) + "\n", xmlns="http://www.w3.org/2000/svg",
