@@ -801,7 +801,6 @@
                   <include>dev.baton.bindings.json</include>
                   <include>dev.baton.bindings.metrics</include>
                   <include>dev.baton.server</include>
-                  <include>dev.baton.server.ensemble</include>
                   <include>dev.baton.server.options</include>
                   <include>dev.baton.testing</include>
                   <include>dev.baton.testing.containers</include>
@@ -1018,7 +1017,7 @@
                 </goals>
                 <configuration>
                   <skip>${maven.deploy.skip}</skip>
-                  <!-- The public packages, and the entry points of modules without such packages. -->
+                  <!-- The public packages, and one package of each module that has none, since each jar needs Javadoc. -->
                   <legacyMode>true</legacyMode>
                   <sourceFileIncludes>
                     <include>dev/baton/data/*.java</include>
@@ -1030,11 +1029,11 @@
                     <include>dev/baton/recipes/**/*.java</include>
                     <include>dev/baton/bindings/**/*.java</include>
                     <include>dev/baton/server/*.java</include>
-                    <include>dev/baton/server/ensemble/*.java</include>
                     <include>dev/baton/server/options/*.java</include>
                     <include>dev/baton/testing/**/*.java</include>
                     <include>dev/baton/spring/**/*.java</include>
                     <include>dev/baton/cli/main/*.java</include>
+                    <include>dev/baton/server/ensemble/*.java</include>
                     <include>dev/baton/samples/**/*.java</include>
                   </sourceFileIncludes>
                   <sourceFileExcludes>

@@ -17,7 +17,6 @@
 
   <properties>
     <baton.module.name>dev.baton.server.core</baton.module.name>
-    <baton.japicmp.phase>verify</baton.japicmp.phase>
   </properties>
 
   <dependencies>

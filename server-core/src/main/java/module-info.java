@@ -1,13 +1,12 @@
-/**
- * The server's state machines, which only the {@code dev.baton.server} module and its copy in the test kit use.
- * The ensemble configuration is exported to all, because internal methods of the server's options expose it.
- */
+/** The server's state machines, which only the {@code dev.baton.server} module and its copy in the test kit use. */
 @SuppressWarnings("module") // the server module is compiled after this one
 module dev.baton.server.core {
     requires transitive dev.baton.wire;
     requires static org.jspecify;
 
-    exports dev.baton.server.ensemble;
+    exports dev.baton.server.ensemble to
+            dev.baton.server,
+            dev.baton.testing;
     exports dev.baton.server.auth to
             dev.baton.server,
             dev.baton.testing;

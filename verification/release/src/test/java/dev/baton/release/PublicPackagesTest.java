@@ -25,7 +25,7 @@ class PublicPackagesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"wire", "client-core", "client-bindings", "recipes", "server-core", "reference-server"})
+    @ValueSource(strings = {"wire", "client-core", "client-bindings", "recipes", "reference-server"})
     void eachExportedPackageIsPublic(String module) throws IOException {
         assertThat(find(module + "/src/main/java/module-info.java", "exports ([\\w.]+);"))
                 .isNotEmpty()

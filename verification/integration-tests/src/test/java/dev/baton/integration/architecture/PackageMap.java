@@ -119,6 +119,11 @@ record PackageMap(String root) {
         return all(List.of("data"));
     }
 
+    /** Returns the packages whose types only the {@code @InternalApi} members of the API may expose. */
+    String[] internalVocabulary() {
+        return all(List.of("server.ensemble"));
+    }
+
     /** Returns the packages that applications may use. */
     String[] api() {
         return all(List.of(
@@ -139,7 +144,6 @@ record PackageMap(String root) {
                 "recipes.node",
                 "recipes.config",
                 "server",
-                "server.ensemble",
                 "server.options",
                 "testing",
                 "testing.containers",
@@ -152,9 +156,9 @@ record PackageMap(String root) {
                 "client", "client.error", "client.event", "client.cache", "client.stream", "client.internal.."));
     }
 
-    /** Returns the package with the server's hooks for tests. */
+    /** Returns the server's internal packages that the test kit uses: the hooks for faults, and the member list. */
     String[] serverHooks() {
-        return all(List.of("server.internal"));
+        return all(List.of("server.internal", "server.ensemble"));
     }
 
     /** Returns the packages that read the environment of the process. */

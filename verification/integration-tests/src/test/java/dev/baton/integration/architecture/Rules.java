@@ -303,6 +303,7 @@ final class Rules {
         DescribedPredicate<JavaClass> inner = packages.member()
                 .and(not(resideInAnyPackage(packages.api())))
                 .and(not(resideInAnyPackage(packages.vocabulary())))
+                .and(not(resideInAnyPackage(packages.internalVocabulary())))
                 .or(describe(
                         "types of libraries", type -> inPackage(type, "io.netty") || inPackage(type, "org.slf4j")));
         return classes()

@@ -69,7 +69,7 @@ class ModulesIT {
                             "dev.baton.recipes.scheduler",
                             "dev.baton.recipes.lock",
                             "dev.baton.recipes.queue"),
-            "dev.baton.server.core", Set.of("dev.baton.server.ensemble"),
+            "dev.baton.server.core", Set.of(),
             "dev.baton.server", Set.of("dev.baton.server", "dev.baton.server.options"));
 
     private static final List<Class<?>> LIBRARIES = List.of(Logger.class, NullMarked.class, JsonFactory.class);
