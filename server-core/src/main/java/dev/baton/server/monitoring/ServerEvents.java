@@ -66,7 +66,7 @@ public interface ServerEvents {
     default void snapshotEnded(long zxid, boolean ok) {}
 
     /**
-     * The server has canceled a snapshot, because clients modified more data while it was running than it can retain in
+     * The server has cancelled a snapshot, because clients modified more data while it was running than it can retain in
      * memory.
      *
      * @param receiver the destination of the snapshot: the disk or a member

@@ -161,7 +161,7 @@ class SnapshotTest {
         assertThat(server.snapshotOps).last().isInstanceOf(StorageOp.SnapshotCommit.class);
     }
 
-    /** At the speed of a slow disk, the snapshot would be canceled again and again. */
+    /** At the speed of a slow disk, the snapshot would be cancelled again and again. */
     @Test
     void aSnapshotDoesNotWaitForTheDiskWhileClientsChangeMuchOfTheTree() {
         TestServer server = withRunningSnapshotOf20Megabytes();
