@@ -1,14 +1,20 @@
-/** Interprets queues of ephemeral sequential znodes as locks and elections. This file has no access to the page. */
+/**
+ * Interprets queues of ephemeral sequential znodes as locks and elections. The rules must match those of
+ * `AdmissionRule` and `LockInspector` in the recipes. This file has no access to the page.
+ */
+
+import { decoded, text } from './format.js';
+import { childPath } from './znodes.js';
 
 /**
  * The label before the sequence number shows the recipe. Other sequential znodes, such as those of a work queue, have
  * none.
  */
 const KINDS = [
-  [/(__READ__|__rlock__|__WRIT__)-?\d+$/, 'read-write lock'],
-  [/((^|-)lock-|__lock__)-?\d+$/, 'lock'],
-  [/(^|-)latch--?\d+$/, 'election'],
-  [/(^|-)lease--?\d+$/, 'semaphore'],
+  [/(__READ__|__rlock__|__WRIT__)-?\d{10}$/, 'read-write lock'],
+  [/((^|-)lock-|__lock__)-?\d{10}$/, 'lock'],
+  [/(^|-)latch--?\d{10}$/, 'election'],
+  [/(^|-)lease--?\d{10}$/, 'semaphore'],
 ];
 const READER = /__READ__|__rlock__/;
 const OWNER_MARK = 'baton-owner/1 ';
@@ -20,7 +26,7 @@ const OWNER_MARK = 'baton-owner/1 ';
 export const kindOf = (names) => KINDS.find(([pattern]) => names.some((name) => pattern.test(name)))?.[1];
 
 /** Parses the owner information that a client has stored in its znode. */
-export function ownerOf(data) {
+function ownerOf(data) {
   if (!data) {
     return {};
   }
@@ -38,8 +44,8 @@ export function ownerOf(data) {
   );
 }
 
-function unescaped(text) {
-  return text.replace(/%([0-9A-F]{2})/g, (_, code) => String.fromCharCode(parseInt(code, 16)));
+function unescaped(value) {
+  return value.replace(/%([0-9A-F]{2})/g, (_, code) => String.fromCharCode(parseInt(code, 16)));
 }
 
 /**
@@ -47,7 +53,7 @@ function unescaped(text) {
  * queue. That is also when it acquired the lock if it was the first ever, or if the queue has not changed since.
  * @param childrenZxid the last change to the queue, if the server reports it
  */
-export const heldSince = (holder, childrenZxid) =>
+const heldSince = (holder, childrenZxid) =>
   holder.name.endsWith('0000000000') || holder.fencing_token === childrenZxid ? holder.created : null;
 
 /**
@@ -70,22 +76,41 @@ function granted(permits, first) {
   });
 }
 
-/** Splits the participants of each queue into holders and waiters, and leaves out what is no lock or has no holder. */
+/**
+ * Returns the participants among a znode's children. The server lists every ephemeral sequential child, but the recipes
+ * ignore those without a label: another program's `backup-0000000000` neither holds the lock nor waits for it.
+ */
+function participantsOf({ path, participants, children_zxid: childrenZxid }) {
+  return participants
+    .filter((one) => kindOf([one.name]))
+    .map((one) => {
+      const data = decoded(one.data);
+      const owner = ownerOf(data && text(data));
+      return { ...one, path: childPath(path, one.name), owner, held: heldSince(one, childrenZxid) };
+    });
+}
+
+/**
+ * Returns the locks that have a holder, with their `holders` and `waiters`. A lock's `path` is the parent of its
+ * holders, and `recipePath` is the path that the application uses. They differ only for a semaphore.
+ * @param queues the `locks` in the response to the `locks` command
+ */
 export function locksOf(queues) {
-  const byPath = new Map(queues.map((queue) => [queue.path, queue]));
+  const byPath = new Map(queues.map((queue) => [queue.path, participantsOf(queue)]));
   const merged = new Set();
-  const locks = queues.map(({ participants, ...lock }) => {
+  const locks = [...byPath].map(([path, participants]) => {
     const names = participants.map((one) => one.name);
-    const kind = kindOf(names);
-    if (kind !== 'semaphore') {
+    const lock = { path, recipePath: path, kind: kindOf(names) };
+    if (lock.kind !== 'semaphore') {
       const count = holderCount(names);
-      return { ...lock, kind, holders: participants.slice(0, count), waiters: participants.slice(count) };
+      return { ...lock, holders: participants.slice(0, count), waiters: participants.slice(count) };
     }
     // A semaphore's waiters queue for a mutex beside its permits, so even that mutex's holder waits.
-    const mutex = lock.path.endsWith('/leases') ? lock.path.replace(/leases$/, 'locks') : null;
+    const parent = /^(.*)\/leases$/.exec(path)?.[1];
+    const mutex = parent === undefined ? null : `${parent}/locks`;
     merged.add(mutex);
-    const waiters = byPath.get(mutex)?.participants ?? [];
-    return { ...lock, kind, holders: granted(participants, waiters[0]), waiters };
+    const waiters = byPath.get(mutex) ?? [];
+    return { ...lock, recipePath: parent || path, holders: granted(participants, waiters[0]), waiters };
   });
-  return locks.filter((lock) => lock.kind && lock.holders.length > 0 && !merged.has(lock.path));
+  return locks.filter((lock) => lock.holders.length > 0 && !merged.has(lock.path));
 }

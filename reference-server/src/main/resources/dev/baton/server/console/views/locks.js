@@ -2,25 +2,17 @@
 
 import { Command, Filter, Table, breakable, html, when } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
-import { counted, decoded, duration, number, text, time, word } from '../format.js';
+import { counted, duration, number, time, word } from '../format.js';
 import { usePage } from '../pages.js';
-import { heldSince, locksOf, ownerOf } from '../participants.js';
+import { locksOf } from '../participants.js';
 import { Queue } from '../pictures/queue.js';
-import { childPath, treeLink } from '../znodes.js';
+import { treeLink } from '../znodes.js';
 
 export const initialState = () => ({ filter: '' });
 
 export async function load({ api }) {
   const { locks, participants_left: left } = await api.read('locks');
-  const queues = locks.map(({ path, participants, children_zxid: childrenZxid }) => ({
-    path,
-    participants: participants.map((one) => {
-      const data = decoded(one.data);
-      const owner = ownerOf(data && text(data));
-      return { ...one, path: childPath(path, one.name), owner, held: heldSince(one, childrenZxid) };
-    }),
-  }));
-  return { locks: locksOf(queues), left };
+  return { locks: locksOf(locks), left };
 }
 
 export function View({ locks, left }) {
@@ -93,12 +85,11 @@ function who(one) {
 }
 
 /** `baton locks` does not recognize elections. */
-const releaseCommand = ({ path, kind, holders }) =>
-  kind === 'election'
-    ? `baton delete ${word(holders[0].path)}`
-    : `baton locks --release ${word(kind === 'semaphore' ? path.replace(/(.)\/leases$/, '$1') : path)}`;
+const releaseCommand = ({ recipePath, kind, holders }) =>
+  kind === 'election' ? `baton delete ${word(holders[0].path)}` : `baton locks --release ${word(recipePath)}`;
 
-function release({ path, kind, holders, waiters }) {
+function release(lock) {
+  const { path, kind, holders, waiters } = lock;
   const holder = (one) => html`
     <div>${who(one)}, ${one.held === null ? 'queued' : 'holding'} since ${time(one.created)}</div>`;
   return {
@@ -110,7 +101,7 @@ function release({ path, kind, holders, waiters }) {
     consequences:
       `The holder loses the ${kind}, and the next client acquires it immediately.` +
       ' The old holder may still be running: only resources that check the fencing token are protected from it.',
-    shell: releaseCommand({ path, kind, holders }),
+    shell: releaseCommand(lock),
     command: {
       name: 'release_lock',
       parameters: { path, holders: holders.map((one) => one.fencing_token).join(',') },

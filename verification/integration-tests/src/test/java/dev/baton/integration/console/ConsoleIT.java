@@ -12,6 +12,7 @@ import dev.baton.client.CreateOptions;
 import dev.baton.client.Transaction;
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
+import dev.baton.data.CreateMode;
 import dev.baton.data.Perms;
 import dev.baton.integration.harness.Terminal;
 import dev.baton.recipes.LostReason;
@@ -534,13 +535,14 @@ class ConsoleIT {
     @ParameterizedTest
     @Order(1)
     @CsvSource({
-        "a__lock__01 b__lock__02, lock",
-        "a__lock__01 b__rlock__02, read-write lock",
-        "a-__WRIT__01, read-write lock",
+        "a__lock__0000000001 b__lock__0000000002, lock",
+        "a__lock__0000000001 b__rlock__0000000002, read-write lock",
+        "a-__WRIT__0000000001, read-write lock",
         "_c_1-lock--2147483648, lock",
-        "_c_1-latch-01, election",
-        "3fa9-0-01 queue-02,",
-        "_c_1-door-lock-a01,"
+        "_c_1-latch-0000000001, election",
+        "3fa9-0-0000000001 queue-0000000002,",
+        "_c_1-door-lock-a0000000001,",
+        "lock-420000000001,"
     })
     void theNamesOfTheZnodesShowTheKindOfALock(String names, String kind) {
         assertThat(browser.run(
@@ -609,6 +611,27 @@ class ConsoleIT {
 
     @Test
     @Order(2)
+    void aSequentialZnodeOfAnotherProgramNeitherHoldsALockNorWaitsForIt() throws InterruptedException {
+        String path = "/locks/shared";
+        CreateOptions sequential =
+                CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL).withParents();
+        try (BatonClient other = BatonClient.connect(ensemble.member(LEADER).connectString())) {
+            other.create(path + "/backup-", text("earlier backup"), sequential);
+            try (LockHandle held = Mutex.on(client, path).acquire(Duration.ofSeconds(30))) {
+                other.create(path + "/backup-", text("later backup"), sequential);
+
+                browser.open("locks?path=" + path, "Show in the tree");
+                assertThat(browser.run("return document.querySelector('.track.holder').innerText"))
+                        .asString()
+                        .contains("process " + ProcessHandle.current().pid());
+                assertThat(browser.text()).contains("No clients are waiting.");
+                assertThat(held.isHeld()).isTrue();
+            }
+        }
+    }
+
+    @Test
+    @Order(2)
     void theFirstWaiterOfASemaphoreIsNotAHolder() throws InterruptedException {
         String path = "/locks/permits";
         try (BatonClient other = BatonClient.connect(ensemble.member(LEADER).connectString());
@@ -619,7 +642,9 @@ class ConsoleIT {
                     .until(() -> other.getChildren(path + "/leases").names().size() == 2);
 
             browser.open("locks?path=" + path + "/leases", "1 client is waiting");
-            assertThat(browser.text()).doesNotContain(path + "/locks");
+            assertThat(browser.text())
+                    .contains("baton locks --release " + path + "\n")
+                    .doesNotContain(path + "/locks");
             assertThat(browser.run("return document.querySelectorAll('.track.holder').length"))
                     .isEqualTo(1L);
             assertThat(held.isHeld()).isTrue();
