@@ -74,10 +74,6 @@ function ScopeForm({ roots }) {
     </form>`;
 }
 
-/** Returns the rows in which a filter occurs, ignoring case. */
-export const matching = (rows, filter, textOf) =>
-  rows.filter((row) => textOf(row).toLowerCase().includes(filter.toLowerCase()));
-
 /** Explains an empty table. */
 export const noneOf = (noun, all, { roots, refused }) =>
   all.length > 0

@@ -110,6 +110,10 @@ export const Filter = ({ hint = 'Filter', value, changed }) => html`
   <input type="search" placeholder=${hint} aria-label="Filter" value=${value}
     onInput=${(event) => changed(event.target.value)} />`;
 
+/** Returns the rows in which a filter occurs, ignoring case. */
+export const matching = (rows, filter, textOf) =>
+  rows.filter((row) => textOf(row).toLowerCase().includes(filter.toLowerCase()));
+
 /** Shows a list of name-value pairs. */
 export const Facts = ({ pairs }) => html`
   <dl>${pairs.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;

@@ -1,6 +1,6 @@
 /** Shows the holders and waiters of all locks and elections. */
 
-import { Command, Filter, Table, breakable, html, when } from '../components.js';
+import { Command, Filter, Table, breakable, html, matching, when } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { counted, duration, number, time, word } from '../format.js';
 import { usePage } from '../pages.js';
@@ -17,7 +17,7 @@ export async function load({ api }) {
 
 export function View({ locks, left }) {
   const { state, update } = usePage();
-  const shown = locks.filter((lock) => searchText(lock).includes(state.filter));
+  const shown = matching(locks, state.filter, searchText);
   const waiting = locks.reduce((sum, lock) => sum + lock.waiters.length, 0);
   const empty = locks.length === 0 && !left ? 'No locks are held, and no elections are running.' : 'No locks match.';
   return html`

@@ -1,7 +1,7 @@
 /** Shows the work queues, and requeues and purges their dead letters. */
 
-import { Opener, Page, Refused, badge, matching, noneOf, readBelow } from '../applications.js';
-import { Filter, Table, html, when } from '../components.js';
+import { Opener, Page, Refused, badge, noneOf, readBelow } from '../applications.js';
+import { Filter, Table, html, matching, when } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { counted, duration, number, word } from '../format.js';
 import { Failure } from '../identity.js';

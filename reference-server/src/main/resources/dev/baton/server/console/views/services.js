@@ -1,7 +1,7 @@
 /** Shows the instances of each service, and takes them out of service and back. */
 
-import { Page, badge, matching, noneOf, readBelow } from '../applications.js';
-import { Table, html, when } from '../components.js';
+import { Page, badge, noneOf, readBelow } from '../applications.js';
+import { Table, html, matching, when } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { counted, number } from '../format.js';
 import { usePage } from '../pages.js';

@@ -1,6 +1,6 @@
 /** Shows the client sessions, grouped by host. */
 
-import { Filter, Table, html } from '../components.js';
+import { Filter, Table, html, matching } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { ago, counted, millis, number, word } from '../format.js';
 import { usePage } from '../pages.js';
@@ -74,9 +74,8 @@ function Hosts({ sessions }) {
 
 function SessionsOfHost({ host, sessions }) {
   const { ensemble, state, update } = usePage();
-  const found = sessions.filter(
-    (session) => (session.host ?? '') === host && JSON.stringify(session).includes(state.filter),
-  );
+  const ofHost = sessions.filter((session) => (session.host ?? '') === host);
+  const found = matching(ofHost, state.filter, JSON.stringify);
   const omitted = found.length - ROWS_MAX;
   const has = (field) => sessions.some((session) => field in session);
   const button = (session) => html`<${ChangeButton} data-match question=${() => expiry(session)}>Expire…<//>`;

@@ -1,6 +1,6 @@
 /** Shows this member's settings, and changes its log levels temporarily. */
 
-import { Filter, Table, breakable, html } from '../components.js';
+import { Filter, Table, breakable, html, matching } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { word } from '../format.js';
 import { usePage } from '../pages.js';
@@ -22,9 +22,8 @@ export async function load({ api, ensemble }) {
 
 export function View({ settings, detailed }) {
   const { ensemble, state, update } = usePage();
-  const matches = (text) => text.toLowerCase().includes(state.filter.toLowerCase());
-  const named = settings.filter((setting) => matches(setting.name));
-  const shown = named.length > 0 ? named : settings.filter((setting) => matches(JSON.stringify(setting)));
+  const named = matching(settings, state.filter, (setting) => setting.name);
+  const shown = named.length > 0 ? named : matching(settings, state.filter, JSON.stringify);
   const columns = [
     { title: 'Setting', cell: (setting) => html`<${Name} setting=${setting} />`, sort: (setting) => setting.name },
     {

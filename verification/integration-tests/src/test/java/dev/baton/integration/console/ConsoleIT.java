@@ -632,6 +632,18 @@ class ConsoleIT {
 
     @Test
     @Order(2)
+    void theFilterOfTheLocksIgnoresCase() throws InterruptedException {
+        try (LockHandle held = Mutex.on(client, "/locks/Invoices").acquire(Duration.ofSeconds(30))) {
+            browser.open("locks", "/locks/Invoices");
+            browser.fill("input[type=search]", "invoices");
+            browser.awaitReload();
+            assertThat(browser.text()).contains("/locks/Invoices");
+            assertThat(held.isHeld()).isTrue();
+        }
+    }
+
+    @Test
+    @Order(2)
     void theFirstWaiterOfASemaphoreIsNotAHolder() throws InterruptedException {
         String path = "/locks/permits";
         try (BatonClient other = BatonClient.connect(ensemble.member(LEADER).connectString());
