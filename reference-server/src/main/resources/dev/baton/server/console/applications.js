@@ -1,6 +1,6 @@
 /** What the pages for jobs, queues and services share. Only `baton console` has their commands. */
 
-import { Filter, breakable, html } from './components.js';
+import { Filter, html, pageLink } from './components.js';
 import { Failure } from './identity.js';
 import { usePage } from './pages.js';
 
@@ -17,20 +17,6 @@ export async function readBelow(api, command, parameters) {
     }
     throw error;
   }
-}
-
-/** Returns the URL of the current page with other parameters. Empty ones are left out. */
-function link(parameters) {
-  const query = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value)).toString();
-  return `${location.hash.split('?')[0]}${query && '?'}${query}`;
-}
-
-/** A link that expands and collapses the details below the row of a path. */
-export function Opener({ path, label = path }) {
-  const { root, path: open } = usePage().parameters;
-  const isOpen = path === open;
-  const target = link({ root, path: !isOpen && path });
-  return html`<a class="opens" data-match aria-expanded=${String(isOpen)} href=${target}>${breakable(label)}</a>`;
 }
 
 /** Shows a status as a word, in a color that says whether it needs attention. */
@@ -61,7 +47,7 @@ function ScopeForm({ roots }) {
   const { parameters, state, update } = usePage();
   const choose = (event) => {
     event.preventDefault();
-    location.hash = link({ root: event.target.elements.root.value.trim() });
+    location.hash = pageLink({ root: event.target.elements.root.value.trim() });
   };
   const rootField = html`
     <input key=${parameters.root} name="root" type="text" defaultValue=${parameters.root}

@@ -3,7 +3,8 @@
 import { useErrorBoundary, useRef, useState } from './lib/hooks.js';
 import htm from './lib/htm.js';
 import { h } from './lib/preact.js';
-import { ago, clock, duration, isTime, time } from './format.js';
+import { ago, clock, duration, isTime, number, time } from './format.js';
+import { usePage } from './pages.js';
 
 /** Turns a template into elements. It drops whitespace that contains a line break, so do not wrap within a sentence. */
 export const html = htm.bind(h);
@@ -52,6 +53,13 @@ export function Table({ columns: given, rows, row = () => ({}), below = () => nu
     </div>`;
 }
 
+/** Returns a column that shows a field and sorts by it. */
+export function fieldColumn(title, field, format = (value) => value) {
+  return { title, cell: (row) => format(row[field]), sort: (row) => row[field] };
+}
+
+export const numberColumn = (title, field, format = number) => ({ ...fieldColumn(title, field, format), number: true });
+
 /** @param order the table's order if it is sorted by this column, or else null */
 const ColumnHeader = ({ column, order, sort }) => html`
   <th class=${column.number ? 'number' : null} scope="col"
@@ -84,6 +92,20 @@ function sortBy(rows, key, descending) {
     a === b ? 0 : a === null || a === undefined ? 1 : b === null || b === undefined ? -1 : a < b ? -1 : 1;
   const sorted = [...rows].sort((a, b) => compare(key(a), key(b)));
   return descending ? sorted.reverse() : sorted;
+}
+
+/** Returns the URL of the current page with other parameters. Empty ones are left out. */
+export function pageLink(parameters) {
+  const query = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value)).toString();
+  return `${location.hash.split('?')[0]}${query && '?'}${query}`;
+}
+
+/** A link that expands and collapses the details below the row of a path. */
+export function Opener({ path, label = path }) {
+  const { root, path: open } = usePage().parameters;
+  const isOpen = path === open;
+  const target = pageLink({ root, path: !isOpen && path });
+  return html`<a class="opens" data-match aria-expanded=${String(isOpen)} href=${target}>${breakable(label)}</a>`;
 }
 
 /** A shell command with a copy button. */

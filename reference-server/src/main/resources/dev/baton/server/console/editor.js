@@ -5,7 +5,7 @@ import { Command, html } from './components.js';
 import { ChangeButton, Confirmation } from './confirmation.js';
 import { useDialog } from './dialog.js';
 import { Difference, difference } from './diff.js';
-import { bytes, decoded, formsOf, text, word } from './format.js';
+import { bytes, decoded, formsOf, readable, text, word } from './format.js';
 import { useOperator } from './operator.js';
 import { usePage } from './pages.js';
 import { childPath } from './znodes.js';
@@ -151,7 +151,7 @@ function writing({ parent, base, value }, path, data) {
 
 function deletion(znode) {
   const { path, version, data_length: length, session_id: session } = znode;
-  const rows = length > 0 && difference(Object.values(formsOf(decoded(znode.data)))[0](), '');
+  const rows = length > 0 && difference(readable(decoded(znode.data)), '');
   const danger = 'If it stands for a lock, the next client acquires it while the holder may still be running.';
   return {
     title: `Delete ${path}?`,

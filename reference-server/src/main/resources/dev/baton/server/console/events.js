@@ -1,12 +1,11 @@
 /** Shows the ensemble's recent events on a timeline and in a table. */
 
 import { Table, bar, html, when } from './components.js';
-import { clock, counted, number, span, time } from './format.js';
+import { DAY, clock, counted, number, span, time } from './format.js';
 import { usePage } from './pages.js';
 import { FailOver } from './pictures/failover.js';
 import { failOver } from './states.js';
 
-const DAY = 24 * 3_600_000;
 const EVENTS_SHOWN = 12;
 const EVENTS_OF_MEMBERS = ['member-lost', 'member-returned', 'no-leader', 'serving'];
 

@@ -1,9 +1,9 @@
 /** Formats numbers, times and data for display. */
 
-const SECOND = 1000;
-const MINUTE = 60 * SECOND;
+export const SECOND = 1000;
+export const MINUTE = 60 * SECOND;
 const HOUR = 60 * MINUTE;
-const DAY = 24 * HOUR;
+export const DAY = 24 * HOUR;
 const INDENT_LEVELS_MAX = 40;
 
 export const number = (value) => (value === null || value === undefined ? '–' : Number(value).toLocaleString('en'));
@@ -150,3 +150,6 @@ export function formsOf(data) {
   forms.Hex = () => hex(data);
   return forms;
 }
+
+/** Returns data in its best format, or an empty string if there is none. */
+export const readable = (data) => (data?.length ? Object.values(formsOf(data))[0]() : '');

@@ -3,7 +3,7 @@
 import { CommandError } from './api.js';
 import { Command, html, when } from './components.js';
 import { Difference, difference } from './diff.js';
-import { counted, decoded, formsOf, word } from './format.js';
+import { counted, decoded, readable, word } from './format.js';
 import { treeLink } from './znodes.js';
 
 const LINES_SHOWN = 40;
@@ -148,5 +148,3 @@ function Content({ version: { operation, data, previous, exists } }) {
   }
   return html`<${Difference} rows=${rows} rowsMax=${LINES_SHOWN} />`;
 }
-
-const readable = (data) => (data?.length ? Object.values(formsOf(data))[0]() : '');

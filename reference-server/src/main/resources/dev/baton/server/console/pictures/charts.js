@@ -5,9 +5,8 @@
 
 import { useLayoutEffect, useRef, useState } from '../lib/hooks.js';
 import { html } from '../components.js';
-import { counted, millis, number } from '../format.js';
+import { MINUTE, counted, millis, number } from '../format.js';
 
-const MINUTE = 60_000;
 const HEIGHT = 200;
 const COLORS = 7;
 const TIME_TICKS = [0.25, 0.5, 1, 2, 5, 10, 15].map((minutes) => minutes * MINUTE);

@@ -1,10 +1,8 @@
 /** Lists the backups on this member's machine, and the commands to create and restore them. */
 
 import { Command, Table, breakable, html, when } from '../components.js';
-import { ago, bytes, counted, time, word } from '../format.js';
+import { SECOND, ago, bytes, counted, time, word } from '../format.js';
 import { usePage } from '../pages.js';
-
-const SECOND = 1000;
 
 const COLUMNS = [
   { title: 'Time', cell: (backup) => time(backup.time), sort: (backup) => backup.time },

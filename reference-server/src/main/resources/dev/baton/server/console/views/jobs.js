@@ -1,7 +1,7 @@
 /** Shows the scheduled jobs with their histories, and runs, pauses, resumes and cancels them. */
 
-import { Opener, Page, badge, noneOf, readBelow } from '../applications.js';
-import { Table, breakable, html, matching, when } from '../components.js';
+import { Page, badge, noneOf, readBelow } from '../applications.js';
+import { Opener, Table, breakable, html, matching, when } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { counted, duration, millis, number, word } from '../format.js';
 import { usePage } from '../pages.js';

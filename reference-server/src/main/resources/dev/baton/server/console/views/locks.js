@@ -1,6 +1,6 @@
 /** Shows the holders and waiters of all locks and elections. */
 
-import { Command, Filter, Table, breakable, html, matching, when } from '../components.js';
+import { Command, Filter, Opener, Table, html, matching, when } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { counted, duration, number, time, word } from '../format.js';
 import { usePage } from '../pages.js';
@@ -42,11 +42,7 @@ function LockTable({ locks, empty }) {
   const { ensemble, parameters } = usePage();
   const canRelease = ensemble.supports('release_lock');
   const isOpen = (lock) => lock.path === parameters.path;
-  const link = (lock) => html`
-    <a class="opens" data-match aria-expanded=${String(isOpen(lock))}
-        href=${isOpen(lock) ? '#/locks' : `#/locks?path=${encodeURIComponent(lock.path)}`}>
-      ${breakable(lock.path)}
-    </a>`;
+  const link = (lock) => html`<${Opener} path=${lock.path} />`;
   const button = (lock) => html`<${ChangeButton} question=${() => release(lock)}>Release…<//>`;
   const columns = [
     { title: 'Path', wide: true, cell: link, sort: (lock) => lock.path },

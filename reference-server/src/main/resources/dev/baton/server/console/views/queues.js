@@ -1,7 +1,7 @@
 /** Shows the work queues, and requeues and purges their dead letters. */
 
-import { Opener, Page, Refused, badge, noneOf, readBelow } from '../applications.js';
-import { Filter, Table, html, matching, when } from '../components.js';
+import { Page, Refused, badge, noneOf, readBelow } from '../applications.js';
+import { Filter, Opener, Table, html, matching, numberColumn, when } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { counted, duration, number, word } from '../format.js';
 import { Failure } from '../identity.js';
@@ -49,22 +49,13 @@ export function View({ answer }) {
   const sum = (field) => queues.reduce((total, queue) => total + queue[field], 0);
   const contents = `${counted(sum('depth'), 'item')} and ${counted(sum('deadLetters'), 'dead letter')}`;
   const isOpen = (queue) => queue.queue === dead?.path;
-  const count = (title, field) => ({
-    title,
-    number: true,
-    cell: (queue) => number(queue[field]),
-    sort: (queue) => queue[field],
-  });
   const columns = [
     { title: 'Queue', cell: (queue) => html`<${Opener} path=${queue.queue} />`, sort: (queue) => queue.queue },
-    count('Depth', 'depth'),
-    count('Delayed', 'delayed'),
+    numberColumn('Depth', 'depth'),
+    numberColumn('Delayed', 'delayed'),
     { title: 'Oldest item', number: true, cell: (queue) => (queue.oldest ? duration(age(queue)) : '–'), sort: age },
     { title: 'Consumers', cell: consumers, sort: (queue) => queue.claimed + queue.idleConsumers },
-    {
-      ...count('Dead letters', 'deadLetters'),
-      cell: (queue) => (queue.deadLetters > 0 ? badge(number(queue.deadLetters), 'error') : '0'),
-    },
+    numberColumn('Dead letters', 'deadLetters', (count) => (count > 0 ? badge(number(count), 'error') : '0')),
   ];
   return html`
     <${Page} title="Queues" summary="${counted(queues.length, 'queue')} with ${contents}." answer=${answer}>

@@ -1,6 +1,6 @@
 /** Shows the client sessions, grouped by host. */
 
-import { Filter, Table, html, matching } from '../components.js';
+import { Filter, Table, fieldColumn, html, matching, numberColumn } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { ago, counted, millis, number, word } from '../format.js';
 import { usePage } from '../pages.js';
@@ -64,9 +64,9 @@ function Hosts({ sessions }) {
     <a data-match href="#/sessions?host=${encodeURIComponent(host ?? '')}">${host ?? 'Unknown client'}</a>`;
   const columns = [
     { title: 'Host', cell: link, sort: (group) => group.host },
-    numeric('Sessions', 'sessions', number),
-    numeric('Ephemeral znodes', 'ephemerals', number),
-    { ...numeric('Max latency', 'slowest'), cell: (group) => (group.host === null ? '–' : millis(group.slowest)) },
+    numberColumn('Sessions', 'sessions'),
+    numberColumn('Ephemeral znodes', 'ephemerals'),
+    { ...numberColumn('Max latency', 'slowest'), cell: (group) => (group.host === null ? '–' : millis(group.slowest)) },
   ];
   const rows = [...groups.values()].sort((a, b) => b.sessions - a.sessions);
   return html`<${Table} rows=${rows} columns=${columns} empty="No clients are connected." />`;
@@ -80,14 +80,14 @@ function SessionsOfHost({ host, sessions }) {
   const has = (field) => sessions.some((session) => field in session);
   const button = (session) => html`<${ChangeButton} data-match question=${() => expiry(session)}>Expire…<//>`;
   const columns = [
-    column('Session', 'session_id'),
-    column('Client', 'client', (client) => client ?? '–'),
-    has('member') && column('Member', 'member'),
-    has('established') && column('Connected', 'established', (moment) => (moment ? ago(moment) : '–')),
-    numeric('Timeout', 'session_timeout', millis),
-    has('avg_latency') && numeric('Average latency', 'avg_latency', millis),
-    numeric('Max latency', 'max_latency', millis),
-    numeric('Ephemeral znodes', 'ephemerals', number),
+    fieldColumn('Session', 'session_id'),
+    fieldColumn('Client', 'client', (client) => client ?? '–'),
+    has('member') && fieldColumn('Member', 'member'),
+    has('established') && fieldColumn('Connected', 'established', (moment) => (moment ? ago(moment) : '–')),
+    numberColumn('Timeout', 'session_timeout', millis),
+    has('avg_latency') && numberColumn('Average latency', 'avg_latency', millis),
+    numberColumn('Max latency', 'max_latency', millis),
+    numberColumn('Ephemeral znodes', 'ephemerals'),
     ensemble.supports('expire_session') && { title: '', number: true, cell: button },
   ];
   return html`
@@ -97,13 +97,6 @@ function SessionsOfHost({ host, sessions }) {
       empty="No sessions match." />
     ${omitted > 0 && html`<p class="quiet">${number(omitted)} more sessions match the filter.</p>`}`;
 }
-
-/** Returns a column that shows a field and sorts by it. */
-function column(title, field, format = (value) => value) {
-  return { title, cell: (row) => format(row[field]), sort: (row) => row[field] };
-}
-
-const numeric = (title, field, format) => ({ ...column(title, field, format), number: true });
 
 function expiry(session) {
   const znodes = counted(session.ephemerals, 'ephemeral znode');
