@@ -38,12 +38,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -53,6 +58,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -79,6 +86,7 @@ class ConsoleIT {
     private static final String EVENTS = "Events in the last";
     private static final int VICTIM = 1;
     private static final int LEADER = 3;
+    private static final String LOAD_SECONDS = "baton.console.load.seconds";
 
     /** Grants everything to the user that {@link Browser#signIn} enters, operator:secret. */
     private static final List<Acl> OPERATOR_ONLY =
@@ -126,7 +134,7 @@ class ConsoleIT {
     }
 
     @Test
-    @Order(-2)
+    @Order(-3)
     void everyPageSaysThatItIsEmpty() {
         browser.awaitText("Healthy: tolerates one failure");
         assertThat(browser.text()).contains("since this member started").doesNotContain("last day");
@@ -151,6 +159,53 @@ class ConsoleIT {
                     browser.awaitText("Healthy: tolerates one failure");
                     browser.check("empty-" + page);
                 });
+    }
+
+    /**
+     * Takes the README's screenshot. It runs early, because the charts go back to the start of the members, and only on
+     * request, because they gain one value every ten seconds.
+     */
+    @Test
+    @Order(-2)
+    @EnabledIfSystemProperty(named = LOAD_SECONDS, matches = "\\d+")
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void anEnsembleStaysHealthyWhileClientsComeAndGo() throws InterruptedException {
+        client.create("/orders", text(""));
+        Map<Integer, Queue<BatonClient>> clientsByMember = new HashMap<>();
+        Random random = new Random(1);
+        try {
+            for (int second = 0; second < Integer.getInteger(LOAD_SECONDS); second++) {
+                for (int member = 1; member <= 3; member++) {
+                    Queue<BatonClient> users =
+                            clientsByMember.computeIfAbsent(member, id -> new ConcurrentLinkedQueue<>());
+                    // Each member's number of clients follows its own slow wave, and each client has its own pace.
+                    double wanted = (7 + 2 * member) * (1 + 0.4 * Math.sin(second / (25.0 + 8 * member) - 1));
+                    if (users.size() < wanted) {
+                        BatonClient user =
+                                BatonClient.connect(ensemble.member(member).connectString());
+                        users.add(user);
+                        load(user, 15 + random.nextInt(60), () -> users.contains(user));
+                    } else if (users.size() > wanted + 1) {
+                        users.remove().close();
+                    }
+                }
+                Thread.sleep(1000);
+            }
+            browser.screen(Browser.WIDE, true);
+            browser.at(adminOf(2)).open("overview", EVENTS);
+            browser.awaitText("Healthy: tolerates one failure");
+            browser.check("three-members-dark");
+        } finally {
+            browser.screen(Browser.WIDE, false);
+            for (Queue<BatonClient> users : clientsByMember.values()) {
+                while (!users.isEmpty()) {
+                    users.remove().close();
+                }
+            }
+            client.delete("/orders");
+            // The next test navigates from another page of the leader's console to its overview.
+            browser.open("settings", "tickTime");
+        }
     }
 
     @Test
@@ -965,8 +1020,8 @@ class ConsoleIT {
         Browser follower = browser.at(adminOf(ensemble.leader().orElseThrow() == 2 ? 3 : 2));
         AtomicBoolean loaded = new AtomicBoolean(true);
         try (BatonClient second = BatonClient.connect(ensemble.member(2).connectString())) {
-            load(second, loaded);
-            load(client, loaded);
+            load(second, 20, loaded::get);
+            load(client, 20, loaded::get);
             follower.open("overview", EVENTS);
             await("a value of the victim")
                     .atMost(Duration.ofMinutes(1))
@@ -980,7 +1035,7 @@ class ConsoleIT {
                             == 3);
             follower.awaitText("Memory for znodes: ");
             browser.screen(Browser.WIDE, true);
-            browser.check("three-members-dark");
+            browser.check("follower-dark");
             browser.screen(Browser.WIDE, false);
             ensemble.kill(VICTIM);
             follower.awaitText("Member 1 is missing. The ensemble tolerates no further failure.");
@@ -1003,14 +1058,14 @@ class ConsoleIT {
         }
     }
 
-    /** Writes and reads 50 times a second until the flag is cleared. Requests may fail while a member dies. */
-    private static void load(BatonClient user, AtomicBoolean on) {
-        if (on.get()) {
+    /** Writes, reads and pauses for as long as a condition holds. Requests may fail while a member dies. */
+    private static void load(BatonClient user, int pauseMillis, BooleanSupplier on) {
+        if (on.getAsBoolean()) {
             var unused = user.setDataAsync("/orders", text("load"))
                     .thenCompose(written -> user.getDataAsync("/orders"))
                     .whenCompleteAsync(
-                            (read, failure) -> load(user, on),
-                            CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS));
+                            (read, failure) -> load(user, pauseMillis, on),
+                            CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS));
         }
     }
 
