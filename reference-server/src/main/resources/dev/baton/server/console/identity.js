@@ -45,7 +45,7 @@ export function SignIn({ done }) {
     const authorization = authorizationOf(user.value, password.value);
     const unverified = event.submitter?.name === 'anyway' && authorization !== null;
     const found = authorization && !unverified && (await problemWith(authorization));
-    // The operator may have canceled meanwhile.
+    // The operator may have cancelled meanwhile.
     const isStillOpen = form.closest('dialog')?.open;
     if (found) {
       setProblem(found);

@@ -39,7 +39,7 @@ export const initialState = () => ({ filter: '' });
 export const load = async ({ api, parameters }) => ({ answer: await readBelow(api, 'jobs', parameters) });
 
 const isFailing = (job) => OUTCOMES[job.lastOutcome]?.[1] === 'error';
-const canBeCanceled = (job) => job.runningOn !== null || job.nextAttempt !== null;
+const canBeCancelled = (job) => job.runningOn !== null || job.nextAttempt !== null;
 const searchText = (job) => `${job.job} ${job.state} ${job.lastOutcome} ${job.lastError ?? ''}`;
 
 function durationOf({ outcome, started, ended }) {
@@ -109,7 +109,7 @@ function Outcome({ run }) {
 function Buttons({ job }) {
   const button = (label, question) => html`<${ChangeButton} question=${() => question(job)}>${label}<//>`;
   return html`
-    ${canBeCanceled(job) && button('Cancel…', canceling)}
+    ${canBeCancelled(job) && button('Cancel…', cancelling)}
     ${button('Run now…', running)}
     ${job.paused ? button('Resume…', resuming) : button('Pause…', pausing)}`;
 }
@@ -148,7 +148,7 @@ const resuming = (job) =>
     consequences: 'The job continues at its next scheduled time. Runs that it missed while it was paused are skipped.',
   });
 
-const canceling = (job) =>
+const cancelling = (job) =>
   jobChange('cancel', job, {
     title: 'Cancel the current run?',
     consequences: 'This interrupts the run, or drops its pending retry. Later runs are not affected.',
