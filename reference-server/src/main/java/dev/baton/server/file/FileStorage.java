@@ -367,6 +367,11 @@ public final class FileStorage implements Storage {
         return log.syncTimes();
     }
 
+    /** Returns the 99th percentile of {@link #logSyncTimes()} in microseconds. Thread-safe. */
+    public long logSyncP99Micros() {
+        return log.syncP99Micros();
+    }
+
     /** Resets {@link #logSyncTimes()}. Thread-safe. */
     public void resetLogSyncTimes() {
         log.resetSyncTimes();

@@ -182,8 +182,8 @@ final class LogThread implements AutoCloseable {
         }
         long now = clock.getAsLong();
         long millis = TimeUnit.NANOSECONDS.toMillis(now - begunNanos);
+        syncTimes.record(TimeUnit.NANOSECONDS.toMicros(now - begunNanos), now);
         begunNanos = now;
-        syncTimes.record(millis, now);
         if (millis >= slowSyncMillis && !abandoned) {
             listener.slowSync(dir.logs().toString(), millis, ++slowSyncCount);
         }
@@ -192,6 +192,10 @@ final class LogThread implements AutoCloseable {
     /** Returns the fsync latencies of the log. Thread-safe. */
     Summary syncTimes() {
         return syncTimes.view(clock.getAsLong());
+    }
+
+    long syncP99Micros() {
+        return syncTimes.p99Micros(clock.getAsLong());
     }
 
     /** Resets {@link #syncTimes()}. */

@@ -3,6 +3,7 @@ package dev.baton.server.file;
 import dev.baton.server.monitoring.DurationSummary;
 import dev.baton.server.stats.Summary;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Summarizes the log's fsync latencies in milliseconds. Count, sum, minimum and maximum cover the time since startup.
@@ -14,7 +15,7 @@ final class SyncTimes {
 
     private DurationSummary all = new DurationSummary();
 
-    /** The latencies of the current interval and of the previous one. */
+    /** The latencies of the current interval and of the previous one, in microseconds. */
     private DurationSummary recent = new DurationSummary();
 
     private DurationSummary present = new DurationSummary();
@@ -24,11 +25,11 @@ final class SyncTimes {
         presentSinceNanos = nowNanos;
     }
 
-    synchronized void record(long millis, long nowNanos) {
+    synchronized void record(long micros, long nowNanos) {
         advance(nowNanos);
-        all.record(millis);
-        recent.record(millis);
-        present.record(millis);
+        all.record(millis(micros));
+        recent.record(micros);
+        present.record(micros);
     }
 
     private void advance(long nowNanos) {
@@ -49,11 +50,21 @@ final class SyncTimes {
                 total.sum(),
                 total.min(),
                 total.max(),
-                last.p50(),
-                last.p90(),
-                last.p95(),
-                last.p99(),
-                last.p999());
+                millis(last.p50()),
+                millis(last.p90()),
+                millis(last.p95()),
+                millis(last.p99()),
+                millis(last.p999()));
+    }
+
+    private static long millis(long micros) {
+        return TimeUnit.MICROSECONDS.toMillis(micros);
+    }
+
+    /** Returns the 99th percentile in microseconds, because a fast disk syncs in less than a millisecond. */
+    synchronized long p99Micros(long nowNanos) {
+        advance(nowNanos);
+        return recent.view().p99();
     }
 
     /** Resets all statistics. */

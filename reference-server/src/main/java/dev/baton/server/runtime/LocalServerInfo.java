@@ -36,7 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -126,10 +125,9 @@ public final class LocalServerInfo implements ServerInfo {
         if (clients != null) {
             clients.measureLimits(server);
         }
-        Summary millis = logSyncTimes();
         Runtime runtime = Runtime.getRuntime();
         server.sample(
-                millis.count() == 0 ? SideMessage.Sample.NONE : TimeUnit.MILLISECONDS.toMicros(millis.p99()),
+                logSyncTimes().count() == 0 ? SideMessage.Sample.NONE : storage.logSyncP99Micros(),
                 new SideMessage.Resources(
                         runtime.totalMemory() - runtime.freeMemory(), runtime.maxMemory(), storage.freeBytes()));
     }

@@ -14,10 +14,10 @@ class SyncTimesTest {
     @Test
     void thePercentilesShowADiskThatHasBecomeSlow() {
         for (int i = 0; i < 100_000; i++) {
-            times.record(2, INTERVAL / 2);
+            times.record(2_000, INTERVAL / 2);
         }
         for (int i = 0; i < 60; i++) {
-            times.record(2_000, INTERVAL + i * INTERVAL / 30);
+            times.record(2_000_000, INTERVAL + i * INTERVAL / 30);
         }
         assertThat(times.view(3 * INTERVAL).p99()).isEqualTo(2_000);
         assertThat(times.view(3 * INTERVAL).count()).isEqualTo(100_060);
@@ -26,8 +26,8 @@ class SyncTimesTest {
 
     @Test
     void thePercentilesForgetASlowDiskAfterTwoMinutes() {
-        times.record(2_000, INTERVAL - 1);
-        times.record(3, INTERVAL);
+        times.record(2_000_000, INTERVAL - 1);
+        times.record(3_000, INTERVAL);
         assertThat(times.view(INTERVAL).p99()).isEqualTo(2_000);
         assertThat(times.view(2 * INTERVAL).p99()).isEqualTo(3);
         assertThat(times.view(4 * INTERVAL).p99()).isZero();
@@ -35,8 +35,14 @@ class SyncTimesTest {
     }
 
     @Test
+    void theChartsShowADiskThatSyncsInLessThanAMillisecond() {
+        times.record(350, 0);
+        assertThat(times.p99Micros(0)).isEqualTo(350);
+    }
+
+    @Test
     void aResetForgetsAll() {
-        times.record(2_000, 0);
+        times.record(2_000_000, 0);
         times.reset();
         assertThat(times.view(0)).isEqualTo(Summary.NONE);
     }

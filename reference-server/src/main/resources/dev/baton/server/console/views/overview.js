@@ -133,15 +133,17 @@ function memberRows({ monitor, members, trends, serving }) {
 /** Returns the row of the member that served this page. */
 function ownRow(monitor, members, trends, serving) {
   const free = ['dataDir', 'dataLogDir'].map((dir) => monitor[`baton_disk_free_bytes{dir="${dir}"}`]);
+  const id = members ? members.self : trends?.members[0]?.id;
   return {
-    id: members ? members.self : trends?.members[0]?.id,
+    id,
     self: true,
     voter: members?.self_voter ?? true,
     role: serving ? monitor.server_state : null,
     address: members?.self_address,
     reachable: true,
     problem: serving ? null : monitor.server_state === 'read-only' ? 'serving reads only' : 'not serving clients',
-    sync_millis: monitor['fsynctime{quantile="0.99"}'],
+    // The metric has only whole milliseconds, but is there before the first sample.
+    sync_millis: lastValue(trends, { id, reachable: true }, 'sync_p99_millis') ?? monitor['fsynctime{quantile="0.99"}'],
     connections: monitor.num_alive_connections,
     conditions: members?.self_conditions,
     heap_bytes: monitor['jvm_memory_bytes_used{area="heap"}'],
