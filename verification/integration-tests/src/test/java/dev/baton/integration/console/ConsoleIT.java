@@ -46,6 +46,10 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -173,29 +177,29 @@ class ConsoleIT {
         client.create("/orders", text(""));
         Map<Integer, Queue<BatonClient>> clientsByMember = new HashMap<>();
         Random random = new Random(1);
+        int seconds = Integer.getInteger(LOAD_SECONDS);
+        CountDownLatch remaining = new CountDownLatch(seconds);
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try {
-            for (int second = 0; second < Integer.getInteger(LOAD_SECONDS); second++) {
-                for (int member = 1; member <= 3; member++) {
-                    Queue<BatonClient> users =
-                            clientsByMember.computeIfAbsent(member, id -> new ConcurrentLinkedQueue<>());
-                    // Each member's number of clients follows its own slow wave, and each client has its own pace.
-                    double wanted = (7 + 2 * member) * (1 + 0.4 * Math.sin(second / (25.0 + 8 * member) - 1));
-                    if (users.size() < wanted) {
-                        BatonClient user =
-                                BatonClient.connect(ensemble.member(member).connectString());
-                        users.add(user);
-                        load(user, 15 + random.nextInt(60), () -> users.contains(user));
-                    } else if (users.size() > wanted + 1) {
-                        users.remove().close();
-                    }
-                }
-                Thread.sleep(1000);
-            }
+            Future<?> adjusting = timer.scheduleAtFixedRate(
+                    () -> {
+                        adjustClients(clientsByMember, seconds - remaining.getCount(), random);
+                        remaining.countDown();
+                    },
+                    0,
+                    1,
+                    TimeUnit.SECONDS);
+            await().atMost(Duration.ofSeconds(2L * seconds))
+                    .until(() -> remaining.getCount() == 0 || adjusting.isDone());
+            assertThat(adjusting).as("the task that connects the clients").isNotDone();
+            adjusting.cancel(false);
             browser.screen(Browser.WIDE, true);
             browser.at(adminOf(2)).open("overview", EVENTS);
             browser.awaitText("Healthy: tolerates one failure");
             browser.check("three-members-dark");
         } finally {
+            timer.shutdown();
+            assertThat(timer.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
             browser.screen(Browser.WIDE, false);
             for (Queue<BatonClient> users : clientsByMember.values()) {
                 while (!users.isEmpty()) {
@@ -205,6 +209,21 @@ class ConsoleIT {
             client.delete("/orders");
             // The next test navigates from another page of the leader's console to its overview.
             browser.open("settings", "tickTime");
+        }
+    }
+
+    /** Makes each member's number of clients follow its own slow wave. Each client has its own pace. */
+    private static void adjustClients(Map<Integer, Queue<BatonClient>> clientsByMember, long second, Random random) {
+        for (int member = 1; member <= 3; member++) {
+            Queue<BatonClient> users = clientsByMember.computeIfAbsent(member, id -> new ConcurrentLinkedQueue<>());
+            double wanted = (7 + 2 * member) * (1 + 0.4 * Math.sin(second / (25.0 + 8 * member) - 1));
+            if (users.size() < wanted) {
+                BatonClient user = BatonClient.connect(ensemble.member(member).connectString());
+                users.add(user);
+                load(user, 15 + random.nextInt(60), () -> users.contains(user));
+            } else if (users.size() > wanted + 1) {
+                users.remove().close();
+            }
         }
     }
 
