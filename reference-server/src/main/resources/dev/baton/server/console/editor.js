@@ -5,10 +5,9 @@ import { Command, html } from './components.js';
 import { ChangeButton, Confirmation } from './confirmation.js';
 import { useDialog } from './dialog.js';
 import { Difference, difference } from './diff.js';
-import { bytes, decoded, formsOf, readable, text, word } from './format.js';
+import { bytes, childPath, decoded, formsOf, readable, text, word } from './format.js';
 import { useOperator } from './operator.js';
 import { usePage } from './pages.js';
-import { childPath } from './znodes.js';
 
 /** The preview is recomputed after each keystroke, which would be slow with more data. */
 const BYTES_MAX = 64 * 1024;

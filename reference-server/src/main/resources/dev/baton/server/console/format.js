@@ -153,3 +153,5 @@ export function formsOf(data) {
 
 /** Returns data in its best format, or an empty string if there is none. */
 export const readable = (data) => (data?.length ? Object.values(formsOf(data))[0]() : '');
+
+export const childPath = (parent, name) => (parent === '/' ? `/${name}` : `${parent}/${name}`);

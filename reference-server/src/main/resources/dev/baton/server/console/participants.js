@@ -3,18 +3,17 @@
  * `AdmissionRule` and `LockInspector` in the recipes. This file has no access to the page.
  */
 
-import { decoded, text } from './format.js';
-import { childPath } from './znodes.js';
+import { childPath, decoded, text } from './format.js';
 
 /**
  * The label before the sequence number shows the recipe. Other sequential znodes, such as those of a work queue, have
  * none.
  */
 const KINDS = [
-  [/(__READ__|__rlock__|__WRIT__)-?\d{10}$/, 'read-write lock'],
-  [/((^|-)lock-|__lock__)-?\d{10}$/, 'lock'],
-  [/(^|-)latch--?\d{10}$/, 'election'],
-  [/(^|-)lease--?\d{10}$/, 'semaphore'],
+  [/(__READ__|__rlock__|__WRIT__)-?\d{9,10}$/, 'read-write lock'],
+  [/((^|-)lock-|__lock__)-?\d{9,10}$/, 'lock'],
+  [/(^|-)latch--?\d{9,10}$/, 'election'],
+  [/(^|-)lease--?\d{9,10}$/, 'semaphore'],
 ];
 const READER = /__READ__|__rlock__/;
 const OWNER_MARK = 'baton-owner/1 ';

@@ -1,6 +1,7 @@
 /** Loads the expanded parts of the data tree, and searches the tree. This file has no access to the page. */
 
 import { CommandError } from './api.js';
+import { childPath } from './format.js';
 
 /** The most children of one znode that the browser loads. */
 const CHILDREN_MAX = 200_000;
@@ -24,8 +25,6 @@ const COLLATOR = new Intl.Collator('en', { numeric: true });
 
 /** `children` is null until they are loaded, and `start` is the first child of an excerpt. */
 const NEW_BRANCH = { children: null, start: 0, showAll: false };
-
-export const childPath = (parent, name) => (parent === '/' ? `/${name}` : `${parent}/${name}`);
 
 /** Returns the URL of the tree page with a znode selected. */
 export const treeLink = (path) => `#/tree?path=${encodeURIComponent(path)}`;
