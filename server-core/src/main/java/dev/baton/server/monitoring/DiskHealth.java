@@ -4,13 +4,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Decides whether this server's disks are low on space, slow or hung. All reports of these conditions are based on this
+ * Decides whether this server's disks are low on space or slow. All reports of these conditions are based on this
  * class.
  */
 public final class DiskHealth {
-    /** How long a write must be pending for the disk to count as hung. This is the default {@code syncLimit}. */
-    private static final long HUNG_NANOS = 10_000_000_000L;
-
     /** How long the disk counts as slow after a single slow or stalled sync. */
     private static final long SLOW_NANOS = 60_000_000_000L;
 
@@ -61,10 +58,5 @@ public final class DiskHealth {
 
     boolean isSlow() {
         return server.nowNanos() < slowUntilNanos || sluggishSamples == SLUGGISH_SAMPLES;
-    }
-
-    /** Returns whether the disk has stopped completing writes, as opposed to being slow. */
-    public boolean isHung() {
-        return server.zabStatus().storageStalledNanos() >= HUNG_NANOS;
     }
 }

@@ -531,7 +531,7 @@ public final class MemberMonitor {
 
     private void reportNoLeader(long now) {
         nextReportNanos = now + REPORT_INTERVAL_NANOS;
-        if (disks.isHung()) {
+        if (server.isDiskHung()) {
             server.report(events -> events.ensembleProblem(
                     Severity.WARN, "this member cannot rejoin the ensemble while its disk is not responding"));
             return;
@@ -654,7 +654,7 @@ public final class MemberMonitor {
         for (long member : others()) {
             // Observers do not reply to votes, and a member whose disk hangs sends none.
             boolean expectsVotes =
-                    isStuck() && !disks.isHung() && server.ensembleConfig().isVoter(member);
+                    isStuck() && !server.isDiskHung() && server.ensembleConfig().isVoter(member);
             String failure = expectsVotes ? failureWithoutLeader(member) : linkFailureOf(member);
             if (failure != null) {
                 problems.add("cannot reach member " + member + ": " + failure);
@@ -739,7 +739,7 @@ public final class MemberMonitor {
 
     private Evidence withoutLeader(long member) {
         Peer peer = peer(member);
-        if (!isReachable(peer) && peer.connected && disks.isHung()) {
+        if (!isReachable(peer) && peer.connected && server.isDiskHung()) {
             // The peer's silence proves nothing here. Other members send votes only in reply to this member's vote,
             // and this member won't vote until its disk has caught up.
             return Evidence.unknown("no messages are expected from it while this member is not voting");
@@ -893,7 +893,7 @@ public final class MemberMonitor {
             return Verdict.startingWith(notServing(all), all);
         }
         if (standalone) {
-            if (disks.isHung()) {
+            if (server.isDiskHung()) {
                 String sentence = "The disk is not responding: clients cannot write.";
                 return Verdict.startingWith(new Verdict.Finding(Verdict.Level.ERROR, sentence, ""), all);
             }
@@ -925,7 +925,7 @@ public final class MemberMonitor {
         if (standalone) {
             return "It is loading its data.";
         }
-        if (disks.isHung()) {
+        if (server.isDiskHung()) {
             return "Its disk is not responding.";
         }
         Wait wait = server.zabStatus().waiting();

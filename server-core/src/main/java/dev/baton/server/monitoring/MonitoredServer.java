@@ -31,6 +31,9 @@ public interface MonitoredServer {
     /** Returns whether this member still has its role, although its leader or its quorum is silent. */
     boolean isOutOfContact();
 
+    /** Returns whether the disk has stopped completing writes, as opposed to being slow. */
+    boolean isDiskHung();
+
     /** Returns whether this leader rejects clients because of {@code leaderServes=no}. */
     boolean refusesClients();
 

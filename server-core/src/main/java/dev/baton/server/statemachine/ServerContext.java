@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that all parts of a server share. Only {@link Server} changes the time, the role and the mode. */
 final class ServerContext implements EnsembleView, MonitoredServer {
+    /** How long a write must be pending for the disk to count as hung. This is the default {@code syncLimit}. */
+    private static final long DISK_HUNG_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     final ServerConfig config;
     final ServerLimits limits;
     final ZabConfig zabConfig;
@@ -133,6 +136,11 @@ final class ServerContext implements EnsembleView, MonitoredServer {
     /** Returns whether this server serves reads and writes. */
     boolean isServing() {
         return mode.isServing();
+    }
+
+    @Override
+    public boolean isDiskHung() {
+        return zab.status().storageStalledNanos() >= DISK_HUNG_NANOS;
     }
 
     /** Returns whether serving is briefly suspended for a leadership transfer. */

@@ -8,7 +8,6 @@ import dev.baton.server.health.Condition;
 import dev.baton.server.health.Verdict;
 import dev.baton.server.monitoring.MemberMonitor;
 import dev.baton.server.monitoring.OpAbbreviations;
-import dev.baton.server.monitoring.OperatorTree;
 import dev.baton.server.monitoring.ServerCounters;
 import dev.baton.server.monitoring.ServerMonitor;
 import dev.baton.server.monitoring.Trends;
@@ -108,7 +107,7 @@ public final class ServerView {
         if (context.isStandalone()) {
             // A standalone server's own disk is its quorum. Unlike an ensemble member, it keeps its role when the disk
             // hangs.
-            return !monitor.disks.isHung();
+            return !context.isDiskHung();
         }
         return context.mode != ServerMode.LEADER || context.isQuorumSynced(QuorumVerifier.of(zab.ensembleConfig()));
     }

@@ -1,6 +1,6 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.monitoring.OperatorTree;
+import dev.baton.server.statemachine.OperatorTree;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.stats.ServerMode;
 import dev.baton.server.zab.Wait;

@@ -3,7 +3,7 @@ package dev.baton.server.net.admin;
 import dev.baton.data.Perms;
 import dev.baton.server.backup.Change;
 import dev.baton.server.backup.ZnodeHistory;
-import dev.baton.server.monitoring.OperatorTree;
+import dev.baton.server.statemachine.OperatorTree;
 import dev.baton.server.tree.Znode;
 import java.util.concurrent.CompletableFuture;
 

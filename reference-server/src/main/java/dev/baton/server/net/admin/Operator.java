@@ -2,7 +2,7 @@ package dev.baton.server.net.admin;
 
 import dev.baton.data.AclId;
 import dev.baton.server.auth.IpAddress;
-import dev.baton.server.monitoring.OperatorTree;
+import dev.baton.server.statemachine.OperatorTree;
 import dev.baton.server.statemachine.ServerView;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

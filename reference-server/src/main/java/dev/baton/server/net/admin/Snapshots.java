@@ -1,7 +1,7 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.monitoring.OperatorTree;
 import dev.baton.server.monitoring.ServerEvents;
+import dev.baton.server.statemachine.OperatorTree;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.stats.ServerMode;
 import dev.baton.server.storage.SnapshotReceiver;

@@ -2,7 +2,7 @@ package dev.baton.server.net.admin;
 
 import dev.baton.data.Acl;
 import dev.baton.data.Stat;
-import dev.baton.server.monitoring.OperatorTree;
+import dev.baton.server.statemachine.OperatorTree;
 import dev.baton.server.tree.Znode;
 import dev.baton.server.tree.ZnodeLifetime;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package dev.baton.server.monitoring;
+package dev.baton.server.statemachine;
 
 import dev.baton.data.Acl;
 import dev.baton.data.Perms;
@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A read-only view of the data tree for an operator, who has the same permissions as a client with the same
- * credentials. Like {@code ServerView}, it must be used on the server thread.
+ * credentials. Like {@link ServerView}, it must be used on the server thread.
  */
 public final class OperatorTree {
     private final DataTree tree;
     private final AccessControl access;
     private final Identities who;
 
-    public OperatorTree(DataTree tree, AccessControl access, Identities who) {
+    OperatorTree(DataTree tree, AccessControl access, Identities who) {
         this.tree = tree;
         this.access = access;
         this.who = who;
