@@ -76,7 +76,7 @@ public final class MutationMain {
     private Outcome prove(Mutation mutation) throws IOException, InterruptedException {
         Path work = Files.createTempDirectory("mutation");
         try {
-            Path classes = compile(mutation, work);
+            Path classes = compile(mutation, repository, classPath, work);
             Path output = work.resolve("output");
             Outcome outcome = run(mutation, classes + File.pathSeparator + classPath, "1", "1000000", output);
             if (outcome.found()
@@ -90,7 +90,8 @@ public final class MutationMain {
         }
     }
 
-    private Path compile(Mutation mutation, Path work) throws IOException {
+    /** Compiles the changed source file in an empty directory, and returns the directory of its classes. */
+    static Path compile(Mutation mutation, Path repository, String classPath, Path work) throws IOException {
         String source = Files.readString(repository.resolve(mutation.file()), StandardCharsets.UTF_8);
         Path file = work.resolve(Path.of(mutation.file()).getFileName());
         Files.writeString(file, mutation.apply(source), StandardCharsets.UTF_8);

@@ -9,8 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that each mutation still applies to its source file, and that the documentation lists all of them. */
+/** Tests that each mutation still applies to its source file and compiles, and that the documentation lists all of them. */
 @Tag("extended")
 class MutationsTest {
     private static final int LEAST = 25;
@@ -23,13 +24,19 @@ class MutationsTest {
     }
 
     @Test
-    void everyMutationFitsItsSource() throws IOException {
+    void everyMutationFitsItsSourceAndCompiles(@TempDir Path work) throws IOException {
         List<Mutation> all = all();
         assertThat(all).hasSizeGreaterThanOrEqualTo(LEAST);
         for (Mutation mutation : all) {
             String source = Files.readString(REPOSITORY.resolve(mutation.file()));
             assertThat(mutation.apply(source)).as(mutation.name()).isNotEqualTo(source);
         }
+        assertThat(all)
+                .allSatisfy(mutation -> MutationMain.compile(
+                        mutation,
+                        REPOSITORY,
+                        System.getProperty("java.class.path"),
+                        Files.createDirectory(work.resolve(mutation.name()))));
     }
 
     @Test
