@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOption;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the reference page lists all options of {@link OptionTable}. */
@@ -24,15 +27,36 @@ class OptionsPageTest {
     }
 
     private static String table() {
-        StringBuilder out = new StringBuilder(
-                "\n| Key | System property | Default | Allowed values | Description |\n|---|---|---|---|---|\n");
-        OptionTable.rows().forEach(option -> out.append(row(option)));
-        return out.append('\n').toString();
+        Map<Boolean, List<ServerOption<?>>> byTwin =
+                OptionTable.rows().stream().collect(Collectors.partitioningBy(OptionsPageTest::hasClientTwin));
+        return "\n| Key | Default | Allowed values | Description |\n|---|---|---|---|\n"
+                + byTwin.get(false).stream().map(OptionsPageTest::row).collect(Collectors.joining())
+                + "\nThese options do for connections between members what those without `quorum.` do for clients: "
+                + byTwin.get(true).stream().map(OptionsPageTest::name).collect(Collectors.joining(", "))
+                + ".\n\n";
     }
 
-    private static <T> String row(ServerOption<T> option) {
+    /** Returns whether this is a TLS option for members that has the same values as one for clients. */
+    private static boolean hasClientTwin(ServerOption<?> option) {
+        return option.key().startsWith("ssl.quorum.")
+                && OptionTable.rows().stream()
+                        .anyMatch(twin -> twin.key().equals(option.key().replace("quorum.", ""))
+                                && twin.allowed().equals(option.allowed())
+                                && defaultOf(twin).equals(defaultOf(option)));
+    }
+
+    private static String row(ServerOption<?> option) {
+        return "| " + name(option) + " | " + defaultOf(option) + " | " + option.allowed() + " | " + option.description()
+                + " |\n";
+    }
+
+    private static String name(ServerOption<?> option) {
+        boolean usualProperty = option.property().equals("zookeeper." + option.key());
+        return "`" + option.key() + "`" + (usualProperty ? "" : " (`-D" + option.property() + "`)");
+    }
+
+    private static <T> String defaultOf(ServerOption<T> option) {
         String value = option.format(option.defaultValue());
-        return "| `" + option.key() + "` | `" + option.property() + "` | " + (value.isEmpty() ? "" : "`" + value + "`")
-                + " | " + option.allowed() + " | " + option.description() + " |\n";
+        return value.isEmpty() ? "" : "`" + value + "`";
     }
 }
