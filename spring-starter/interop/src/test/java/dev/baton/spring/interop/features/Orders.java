@@ -13,8 +13,4 @@ interface Orders {
     default void sendInvoices() {}
 
     default void deleteOld() {}
-
-    default void printLabel() {}
-
-    default void show(String text) {}
 }

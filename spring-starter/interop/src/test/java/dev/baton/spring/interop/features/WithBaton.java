@@ -1,16 +1,10 @@
 package dev.baton.spring.interop.features;
 
-import dev.baton.client.BatonClient;
-import dev.baton.client.DataCodec;
-import dev.baton.recipes.lock.DistributedSemaphore;
-import dev.baton.recipes.lock.LockHandle;
-import dev.baton.recipes.node.NodeValue;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.ClusterScheduled;
 import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.spring.annotation.LeaderOnly;
 import dev.baton.spring.lock.LockTemplate;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
@@ -21,13 +15,11 @@ import org.springframework.transaction.support.TransactionOperations;
  * {@link WithShedLock} need.
  */
 class WithBaton {
-    private final BatonClient client;
     private final LockTemplate locks;
     private final TransactionOperations transactions;
     private final Orders orders;
 
-    WithBaton(BatonClient client, LockTemplate locks, TransactionOperations transactions, Orders orders) {
-        this.client = client;
+    WithBaton(LockTemplate locks, TransactionOperations transactions, Orders orders) {
         this.locks = locks;
         this.transactions = transactions;
         this.orders = orders;
@@ -62,22 +54,4 @@ class WithBaton {
         orders.deleteOld();
     }
     // end::job[]
-
-    void semaphore() throws InterruptedException {
-        // tag::semaphore[]
-        DistributedSemaphore printers = DistributedSemaphore.on(client, "/semaphores/printers", 3);
-        try (LockHandle permit = printers.acquire(Duration.ofSeconds(10))) {
-            orders.printLabel();
-        }
-        // end::semaphore[]
-        printers.close();
-    }
-
-    void setting() {
-        // tag::setting[]
-        NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.utf8());
-        banner.addListener(text -> orders.show(text.orElse("")));
-        banner.set("closed on Sunday");
-        // end::setting[]
-    }
 }

@@ -3,7 +3,6 @@ package dev.baton.spring.interop.features;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.baton.client.BatonClient;
 import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.job.BatonJobAutoConfiguration;
@@ -55,16 +54,6 @@ class WithBatonTest {
         public void deleteOld() {
             calls.add("delete");
         }
-
-        @Override
-        public void printLabel() {
-            calls.add("label");
-        }
-
-        @Override
-        public void show(String text) {
-            calls.add(text);
-        }
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -75,17 +64,6 @@ class WithBatonTest {
         BatonLockAutoConfiguration.class
     })
     static class Application {}
-
-    @Test
-    void theRecipesWork(BatonClient client) throws InterruptedException {
-        Recorder orders = new Recorder();
-        WithBaton page =
-                new WithBaton(client, LockTemplate.withoutLocks(), TransactionOperations.withoutTransaction(), orders);
-        page.semaphore();
-        assertThat(orders.calls).containsExactly("label");
-        page.setting();
-        await("the setting").atMost(PATIENCE).until(() -> orders.calls.contains("closed on Sunday"));
-    }
 
     @Test
     void theAnnotationsWork(@ConnectString String servers) {
@@ -99,10 +77,7 @@ class WithBatonTest {
             context.registerBean(
                     WithBaton.class,
                     () -> new WithBaton(
-                            context.getBean(BatonClient.class),
-                            context.getBean(LockTemplate.class),
-                            TransactionOperations.withoutTransaction(),
-                            orders));
+                            context.getBean(LockTemplate.class), TransactionOperations.withoutTransaction(), orders));
             context.refresh();
             WithBaton page = context.getBean(WithBaton.class);
             page.ship(7);

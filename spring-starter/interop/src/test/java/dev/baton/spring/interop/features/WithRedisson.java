@@ -2,12 +2,9 @@ package dev.baton.spring.interop.features;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.redisson.api.RBucket;
 import org.redisson.api.RFencedLock;
 import org.redisson.api.RLock;
-import org.redisson.api.RSemaphore;
 import org.redisson.api.RedissonClient;
-import org.redisson.api.listener.SetObjectListener;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -74,25 +71,4 @@ class WithRedisson {
         }
     }
     // end::job[]
-
-    void semaphore() throws InterruptedException {
-        // tag::semaphore[]
-        RSemaphore printers = redisson.getSemaphore("printers");
-        printers.trySetPermits(3);
-        printers.acquire();
-        try {
-            orders.printLabel();
-        } finally {
-            printers.release();
-        }
-        // end::semaphore[]
-    }
-
-    void setting() {
-        // tag::setting[]
-        RBucket<String> banner = redisson.getBucket("banner"); // Redis needs notify-keyspace-events
-        banner.addListener((SetObjectListener) name -> orders.show(banner.get()));
-        banner.set("closed on Sunday");
-        // end::setting[]
-    }
 }
