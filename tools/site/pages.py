@@ -190,11 +190,11 @@ def on_files(files, config):
 def readable_table(table):
     """Keeps a table within the page.
 
-    Five columns with long names leave no room for a description, so site.css shows each row of such a table as a block.
+    Four columns with long names leave no room for a description, so site.css shows each row of such a table as a block.
     In other tables, long names may wrap after a dot or a slash.
     """
     titles = re.findall(r"<th\b[^>]*>([^<]*)</th>", table)
-    if len(titles) < 5 or titles[-1] != "Description":
+    if len(titles) < 4 or titles[-1] != "Description":
         return re.sub(r"(?<=<code>)[^<]{40,}", lambda code: re.sub(r"(?<=\w[./])(?=\w)", "<wbr>", code[0]), table)
     labels = itertools.cycle(titles)
     labeled = re.sub(r"<td\b", lambda cell: f'<td data-label="{next(labels)}"', table)
