@@ -4,7 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 
-/** The supported databases. Each has a script for the fence and one for the outbox, named after it in lower case. */
+/** The supported databases. Each has scripts for the fence and the outbox, named after it in lower case. */
 enum Dialect {
     POSTGRESQL,
     MYSQL,

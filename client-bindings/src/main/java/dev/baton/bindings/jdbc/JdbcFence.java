@@ -237,7 +237,7 @@ public final class JdbcFence {
      * {@code fence-h2.sql}.
      */
     public void createTable(DataSource database) throws SQLException {
-        table.create(database);
+        Schema.ofFence(table).create(database);
     }
 
     /** A former holder's nested transaction can still be running if the database has aborted its outer transaction. */

@@ -5,6 +5,7 @@ import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.RequestTooLargeException;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueOptions;
 import java.sql.Connection;
@@ -146,12 +147,23 @@ public final class JdbcOutbox {
     }
 
     /**
-     * Creates the tables if they do not exist. To create them with a migration tool instead, copy the script for your
-     * database from this jar: {@code dev/baton/bindings/jdbc/outbox-postgresql.sql}, {@code outbox-mysql.sql} or
-     * {@code outbox-h2.sql}.
+     * Creates the tables if they do not exist, and applies the upgrade steps that only add to them. Any number of
+     * instances can call this together. If the tables are up to date, it blocks no writer.
+     *
+     * <p>To use a migration tool instead, copy the script for your database from this jar: {@code
+     * dev/baton/bindings/jdbc/outbox-postgresql.sql}, {@code outbox-mysql.sql} or {@code outbox-h2.sql}. The upgrade
+     * scripts are beside it.
+     *
+     * @throws OutdatedTableException if the tables need any other step, or if a step has failed
      */
     public void createTables() throws SQLException {
-        table.create(database);
+        Schema.ofOutbox(table).create(database);
+    }
+
+    /** Throws an {@link OutdatedTableException} if the tables exist and need an upgrade. Changes nothing. */
+    @InternalApi
+    public void checkVersion() throws SQLException {
+        Table.inTransaction(database, Schema.ofOutbox(table)::check);
     }
 
     /**
@@ -268,6 +280,9 @@ public final class JdbcOutbox {
     /**
      * Starts a relay, and waits up to five seconds until it has looked for the table. Run one in each instance of the
      * application, and close it before the client and the pool.
+     *
+     * @throws IllegalStateException if the tables need an upgrade; the message names the script. A relay that reaches
+     *     its database only later logs that instead, and moves no row until the script has run
      */
     public OutboxRelay startRelay() {
         OutboxRelay started = OutboxRelay.start(this);

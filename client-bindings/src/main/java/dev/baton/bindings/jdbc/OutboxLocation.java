@@ -28,9 +28,10 @@ final class OutboxLocation {
         this.identity = identity;
     }
 
-    /** Finds the table that a name refers to on a connection. */
+    /** Finds the table that a name refers to on a connection, and checks its version. */
     static OutboxLocation find(Connection connection, Table table) throws SQLException {
         OutboxLocation location = new OutboxLocation(qualify(connection, table), identify(connection, table));
+        Schema.ofOutbox(table).check(connection); // only now, because a missing table passes
         location.routes.add(routeOf(connection));
         return location;
     }

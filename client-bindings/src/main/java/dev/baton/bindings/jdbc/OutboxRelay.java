@@ -70,6 +70,9 @@ public final class OutboxRelay implements AutoCloseable {
     private volatile boolean stopped;
     private volatile Optional<OutboxStatus> status = Optional.empty();
 
+    /** Set if the relay has found tables that need an upgrade, for the thread that starts it. */
+    private volatile @Nullable OutdatedTableException outdated;
+
     /** Null until the relay has found the table. */
     private volatile @Nullable OutboxLocation location;
 
@@ -140,6 +143,11 @@ public final class OutboxRelay implements AutoCloseable {
         Lookup first = relay.requestLookup();
         relay.thread.start();
         var unused = await(first); // if it fails, puts use the table's plain name until a later round succeeds
+        OutdatedTableException outdated = relay.outdated;
+        if (outdated != null) {
+            relay.close();
+            throw new IllegalStateException("cannot start the relay: " + outdated.getMessage(), outdated);
+        }
         return relay;
     }
 
@@ -288,6 +296,9 @@ public final class OutboxRelay implements AutoCloseable {
             if (e instanceof SQLException failure
                     && String.valueOf(failure.getSQLState()).startsWith("42")) {
                 location = null; // this class includes a missing table, which may have moved to another schema
+            }
+            if (e instanceof OutdatedTableException failure) {
+                outdated = failure;
             }
             if (lookup != null) {
                 lookup.succeeded().complete(false);

@@ -1,9 +1,5 @@
 package dev.baton.bindings.jdbc;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
@@ -12,8 +8,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -62,20 +56,6 @@ record Table(String kind, String name, int timeoutSeconds) {
 
     Table withTimeoutSeconds(int seconds) {
         return new Table(kind, name, seconds);
-    }
-
-    void create(DataSource database) throws SQLException {
-        inTransaction(database, connection -> {
-            String script = resource(kind + "-" + Dialect.of(connection).name().toLowerCase(Locale.ROOT) + ".sql")
-                    // The name of an index cannot be qualified with a schema.
-                    .replace("INDEX IF NOT EXISTS baton_" + kind, "INDEX IF NOT EXISTS " + name.replace('.', '_'))
-                    .replaceAll("(TABLE IF NOT EXISTS| ON) baton_" + kind, "$1 " + name);
-            for (String statement : script.strip().split(";", -1)) {
-                if (!statement.isEmpty()) {
-                    execute(connection, statement);
-                }
-            }
-        });
     }
 
     /** Runs a statement, and returns the number of rows that it has changed. */
@@ -199,12 +179,10 @@ record Table(String kind, String name, int timeoutSeconds) {
         return state != null && (state.startsWith("40") || CONCURRENT_CREATION.contains(state));
     }
 
-    private static String resource(String file) {
-        try (InputStream in = Objects.requireNonNull(Table.class.getResourceAsStream(file), file)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /** Recognizes a wait for a lock that the database has ended: in PostgreSQL, H2 and MySQL, in this order. */
+    static boolean isLockTimeout(SQLException failure) {
+        String state = failure.getSQLState();
+        return "55P03".equals(state) || "HYT00".equals(state) || failure.getErrorCode() == MYSQL_LOCK_TIMEOUT;
     }
 
     /** Returns the name, for use in statements and messages. */

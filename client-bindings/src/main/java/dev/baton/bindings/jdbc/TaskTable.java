@@ -27,6 +27,9 @@ record TaskTable(Table outbox, String chroot) {
     /** The most rows that a move takes from each end of the due ones. A cancellation may have to wait for it. */
     static final int MOVE_ROWS = 100;
 
+    /** What the name of this table adds to that of the outbox. */
+    static final String SUFFIX = "_tasks";
+
     /** The key of a delayed item, which can be neither replaced nor cancelled. */
     static final String NO_KEY = "";
 
@@ -49,7 +52,7 @@ record TaskTable(Table outbox, String chroot) {
 
     /** Returns the table for a relay's statements. */
     Table table() {
-        return new Table(outbox.kind(), outbox.name() + "_tasks", outbox.timeoutSeconds());
+        return new Table(outbox.kind(), outbox.name() + SUFFIX, outbox.timeoutSeconds());
     }
 
     /** Returns the table for an application's statements, which wait for a row as long as its transaction allows. */

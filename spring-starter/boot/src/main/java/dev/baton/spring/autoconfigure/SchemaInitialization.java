@@ -1,6 +1,6 @@
 package dev.baton.spring.autoconfigure;
 
-/** Determines when the starter creates the table of the fence or the outbox. */
+/** Determines when the starter creates the table of the fence or the outbox, and applies the upgrade steps that only add. */
 public enum SchemaInitialization {
     /** Create the table only in an in-memory database. */
     EMBEDDED,

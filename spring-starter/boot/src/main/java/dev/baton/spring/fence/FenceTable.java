@@ -52,7 +52,8 @@ final class FenceTable {
                 table -> "SELECT token FROM " + table + " WHERE 1 = 0",
                 location,
                 initialization,
-                () -> fence.createTable(source));
+                () -> fence.createTable(source),
+                () -> {}); // the table has only one version
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.baton.spring.jdbc;
 
+import dev.baton.bindings.jdbc.OutdatedTableException;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.SchemaInitialization;
 import java.sql.Connection;
@@ -26,13 +27,14 @@ public final class RequiredTable {
     private final UnaryOperator<String> probe;
     private final Supplier<String> location;
     private final SchemaInitialization initialization;
-    private final Creation creation;
+    private final Action creation;
+    private final Action versionCheck;
     private volatile boolean initialized;
 
-    /** Creates the table. */
+    /** A call of the fence or the outbox. */
     @FunctionalInterface
-    public interface Creation {
-        /** Runs the script. */
+    public interface Action {
+        /** Runs it on a connection of its own. */
         void run() throws SQLException;
     }
 
@@ -43,6 +45,8 @@ public final class RequiredTable {
      * @param names the tables that the script creates
      * @param probe returns a statement that changes nothing, and fails if the table with a given name cannot be used
      * @param location describes the data source for messages, beginning with a space; empty if there is only one
+     * @param creation creates the tables, or checks their version and applies the steps that only add
+     * @param versionCheck only checks their version
      */
     public RequiredTable(
             String kind,
@@ -51,7 +55,8 @@ public final class RequiredTable {
             UnaryOperator<String> probe,
             Supplier<String> location,
             SchemaInitialization initialization,
-            Creation creation) {
+            Action creation,
+            Action versionCheck) {
         this.kind = kind;
         this.source = source;
         this.names = names;
@@ -59,9 +64,10 @@ public final class RequiredTable {
         this.location = location;
         this.initialization = initialization;
         this.creation = creation;
+        this.versionCheck = versionCheck;
     }
 
-    /** Fails if the table is missing, but lets the application start while its database is unavailable. */
+    /** Fails if the table is missing or outdated, but lets the application start while its database is unavailable. */
     public void initializeAtStartup(ListableBeanFactory beans) {
         // With lazy initialization, the migrations have not run yet. Requesting the JdbcTemplate beans triggers them,
         // because Spring Boot makes those beans depend on the migrations.
@@ -90,46 +96,40 @@ public final class RequiredTable {
             inMemory = String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:h2:mem:");
             commitIfManual(connection);
         }
+        boolean create = initialization == SchemaInitialization.ALWAYS
+                || (initialization == SchemaInitialization.EMBEDDED && inMemory);
+        require(names.get(0), create ? creation : versionCheck);
         for (String name : names) {
-            try {
-                if (initialization == SchemaInitialization.ALWAYS
-                        || (initialization == SchemaInitialization.EMBEDDED && inMemory)) {
-                    createIfMissing(name);
-                }
-                probe(name);
-            } catch (SQLException e) {
-                throw new BatonConfigurationException(
-                        "baton." + kind + ".enabled",
-                        "true",
-                        "cannot use the table " + name + location.get() + ": " + e.getMessage(),
-                        remedy(e),
-                        e);
-            }
+            require(name, () -> probe(name));
         }
         initialized = true;
+    }
+
+    private void require(String name, Action action) {
+        try {
+            action.run();
+        } catch (SQLException e) {
+            throw new BatonConfigurationException(
+                    "baton." + kind + ".enabled",
+                    "true",
+                    "cannot use the table " + name + location.get() + ": " + e.getMessage(),
+                    remedy(e),
+                    e);
+        }
     }
 
     private String remedy(SQLException failure) {
         if (failure instanceof SQLFeatureNotSupportedException) {
             return "Set baton." + kind + ".enabled=false while the application uses this database.";
         }
+        if (failure instanceof OutdatedTableException) {
+            return "Add the upgrade script to your migrations, or run it by hand.";
+        }
         String script = "the script for PostgreSQL, MySQL, MariaDB or H2 to your migrations: dev/baton/bindings/jdbc/"
                 + kind + "-*.sql in baton-client-bindings.";
         return initialization == SchemaInitialization.ALWAYS
                 ? "Add " + script
                 : "Set baton." + kind + ".initialize-schema=always, or add " + script;
-    }
-
-    /**
-     * Creates the table if it is missing. Checks first, because PostgreSQL's CREATE INDEX IF NOT EXISTS would block on
-     * the open transaction of a paused instance.
-     */
-    private void createIfMissing(String name) throws SQLException {
-        try {
-            probe(name);
-        } catch (SQLException missing) {
-            creation.run();
-        }
     }
 
     private void probe(String name) throws SQLException {

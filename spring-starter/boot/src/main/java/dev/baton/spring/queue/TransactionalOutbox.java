@@ -73,7 +73,8 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
                 table -> "DELETE FROM " + table + " WHERE 1 = 0",
                 () -> "",
                 properties.initializeSchema(),
-                inTable::createTables);
+                inTable::createTables,
+                inTable::checkVersion);
         // If the application starts without its database, the relay creates or checks the table. A put cannot, because
         // it would need a second connection.
         DataSource initialized = new DelegatingDataSource(source) {

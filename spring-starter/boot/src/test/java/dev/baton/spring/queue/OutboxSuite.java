@@ -18,6 +18,8 @@ import dev.baton.client.error.RequestTooLargeException;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueOptions;
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.autoconfigure.SchemaInitialization;
 import dev.baton.testing.EmbeddedBaton;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.Observation;
@@ -52,6 +54,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -511,6 +514,26 @@ abstract class OutboxSuite {
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("cannot use the table mail"));
         named.withPropertyValues("baton.outbox.initialize-schema=always").run(context -> {
             queues(context).putAfterCommit(queue, "x");
+            awaitItems(queue, 1);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(SchemaInitialization.class)
+    void aTableOfVersion1StopsTheStartupUntilItIsUpgraded(SchemaInitialization initialization) throws SQLException {
+        outbox.withTable("aged").createTables();
+        database.execute("alter table aged add delay_millis bigint");
+        ApplicationContextRunner aged = application(client, source)
+                .withPropertyValues("baton.outbox.table-name=aged", "baton.outbox.initialize-schema=" + initialization);
+
+        aged.run(context -> assertThat(context)
+                .getFailure()
+                .isInstanceOf(BatonConfigurationException.class)
+                .hasMessageContainingAll("aged has version 1", "-1-to-2.sql"));
+
+        database.execute("alter table aged drop column delay_millis");
+        aged.run(context -> {
+            putInTransaction(context);
             awaitItems(queue, 1);
         });
     }

@@ -1,0 +1,235 @@
+package dev.baton.bindings.jdbc;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+
+/**
+ * Creates, checks and upgrades the tables of the fence or of the outbox. Their columns tell the version. Unknown columns
+ * are accepted, because a later release only adds, and runs beside this one.
+ *
+ * @param table the main table
+ * @param suffixes what the name of each table adds to that of the main one
+ * @param steps the upgrades, oldest first
+ */
+record Schema(Table table, List<String> suffixes, List<Step> steps) {
+    /** The SQL states for a missing table. H2 has three. */
+    private static final Set<String> NO_SUCH_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");
+
+    /** MySQL's errors for a column or an index that exists, since it has no IF NOT EXISTS for them. */
+    private static final Set<Integer> MYSQL_DUPLICATE_NAME = Set.of(1060, 1061);
+
+    private static final String H2_TABLE_EXISTS = "42S01";
+    private static final long PAUSE_MILLIS_MAX = 2_000;
+
+    /**
+     * An upgrade to the next version, with a script such as {@code outbox-h2-1-to-2.sql} for each database.
+     *
+     * @param suffix identifies the table that has the column
+     * @param column the column that the script's last statement adds or drops, so that an interrupted step is missing
+     * @param onlyAdds whether the release before can run beside the result. Only such a step is applied automatically.
+     *     Any other one drops the column
+     */
+    record Step(int from, String suffix, String column, boolean onlyAdds) {}
+
+    static Schema ofFence(Table table) {
+        return new Schema(table, List.of(""), List.of());
+    }
+
+    static Schema ofOutbox(Table table) {
+        Step delaysBecomeTasks = new Step(1, "", "delay_millis", /* onlyAdds= */ false);
+        return new Schema(table, List.of("", TaskTable.SUFFIX), List.of(delaysBecomeTasks));
+    }
+
+    /** Fails if a table that exists lacks a step. The connection must be in a transaction. */
+    void check(Connection connection) throws SQLException {
+        List<Step> missing = missingSteps(connection);
+        if (!missing.isEmpty()) {
+            throw new OutdatedTableException(advice(Dialect.of(connection), missing));
+        }
+    }
+
+    /**
+     * Creates the missing tables, and applies the steps that only add. While other sessions are in the way, it tries
+     * again until the table's timeout has passed.
+     */
+    void create(DataSource database) throws SQLException {
+        long startNanos = System.nanoTime();
+        while (true) {
+            try {
+                Table.inTransaction(database, this::addWhatIsMissing);
+                return;
+            } catch (SQLException e) {
+                long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+                boolean busy = Table.isLockTimeout(e) || H2_TABLE_EXISTS.equals(e.getSQLState());
+                if (!busy
+                        || elapsedMillis > TimeUnit.SECONDS.toMillis(table.timeoutSeconds())
+                        || !pause(elapsedMillis)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Leaves the tables to the writers for a while. Returns false if the thread is interrupted. */
+    private static boolean pause(long elapsedMillis) {
+        try {
+            Thread.sleep(Math.min(elapsedMillis + 1, PAUSE_MILLIS_MAX));
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /** Looks before it changes anything, because even PostgreSQL's CREATE INDEX IF NOT EXISTS blocks writers. */
+    private void addWhatIsMissing(Connection connection) throws SQLException {
+        Dialect dialect = Dialect.of(connection);
+        List<Step> missing = missingSteps(connection);
+        if (!missing.stream().allMatch(Step::onlyAdds)) {
+            throw new OutdatedTableException(advice(dialect, missing));
+        }
+        for (String suffix : suffixes) {
+            if (columns(connection, suffix).isEmpty()) {
+                run(connection, script(dialect, ""));
+            }
+        }
+        try {
+            for (Step step : missing) {
+                run(connection, script(dialect, step));
+            }
+        } catch (SQLException e) {
+            throw new OutdatedTableException(
+                    advice(dialect, missing) + ". The automatic upgrade failed: " + e.getMessage(), e);
+        }
+    }
+
+    private List<Step> missingSteps(Connection connection) throws SQLException {
+        List<Step> missing = new ArrayList<>();
+        for (Step step : steps) {
+            Set<String> columns = columns(connection, step.suffix());
+            if (!columns.isEmpty() && columns.contains(step.column()) != step.onlyAdds()) {
+                missing.add(step);
+            }
+        }
+        return missing;
+    }
+
+    /** Returns the names of a table's columns in lower case, or none if the table does not exist. */
+    private Set<String> columns(Connection connection, String suffix) throws SQLException {
+        Set<String> names = new HashSet<>();
+        Savepoint before = connection.setSavepoint();
+        // Not a prepared statement, which PostgreSQL would cache, and reject once the columns have changed.
+        try (Statement statement = connection.createStatement();
+                ResultSet none = statement.executeQuery("SELECT * FROM " + table + suffix + " WHERE 1 = 0")) {
+            for (int i = 1; i <= none.getMetaData().getColumnCount(); i++) {
+                names.add(none.getMetaData().getColumnName(i).toLowerCase(Locale.ROOT));
+            }
+        } catch (SQLException e) {
+            if (!NO_SUCH_TABLE.contains(String.valueOf(e.getSQLState()))) {
+                throw e;
+            }
+        }
+        // In PostgreSQL, this makes the transaction usable after an error. It also releases the query's lock, for which
+        // instances that upgrade together would wait in a circle.
+        connection.rollback(before);
+        return names;
+    }
+
+    private String advice(Dialect dialect, List<Step> missing) {
+        List<String> scripts =
+                missing.stream().map(step -> script(dialect, step)).toList();
+        return "the table " + table + " has version " + missing.get(0).from() + ", which this release cannot use. "
+                + (missing.stream().allMatch(Step::onlyAdds) ? "Run " : "Stop the instances that use it, and run ")
+                + String.join(" and then ", scripts) + " from dev/baton/bindings/jdbc in baton-client-bindings";
+    }
+
+    private String script(Dialect dialect, Step step) {
+        return script(dialect, "-" + step.from() + "-to-" + (step.from() + 1));
+    }
+
+    private String script(Dialect dialect, String ending) {
+        return table.kind() + "-" + dialect.name().toLowerCase(Locale.ROOT) + ending + ".sql";
+    }
+
+    /** Runs a script, and gives up soon if it has to wait for a table, because writers queue up behind it. */
+    private void run(Connection connection, String script) throws SQLException {
+        switch (Dialect.of(connection)) {
+            case POSTGRESQL -> {
+                table.execute(connection, "SET LOCAL lock_timeout = '500ms'");
+                table.execute(connection, "SET LOCAL statement_timeout = '5s'"); // building an index blocks writers
+                runStatements(connection, script);
+            }
+            case MYSQL -> {
+                long seconds = table.query(connection, "SELECT @@lock_wait_timeout", row -> row.getLong(1))
+                        .get(0);
+                runBetween(connection, "SET lock_wait_timeout = 1", script, "SET lock_wait_timeout = " + seconds);
+            }
+            case H2 -> {
+                // H2's own lock timeout is short. But it alters a table by replacing it, which only one session at a
+                // time may do. The temporary table is their mutex.
+                String mutex = table + "_changing";
+                runBetween(
+                        connection,
+                        "CREATE GLOBAL TEMPORARY TABLE " + mutex + " (id INT)",
+                        script,
+                        "DROP TABLE " + mutex);
+            }
+        }
+    }
+
+    private void runBetween(Connection connection, String before, String script, String after) throws SQLException {
+        table.execute(connection, before);
+        try {
+            runStatements(connection, script);
+        } finally {
+            if (!connection.isClosed()) {
+                table.execute(connection, after);
+            }
+        }
+    }
+
+    private void runStatements(Connection connection, String script) throws SQLException {
+        for (String statement : statements(script)) {
+            try {
+                table.execute(connection, statement);
+            } catch (SQLException e) {
+                // Another instance, or an attempt that was interrupted, may have committed this statement.
+                if (!MYSQL_DUPLICATE_NAME.contains(e.getErrorCode())) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Returns the statements of a script without comments, and with the name of this table. */
+    private List<String> statements(String script) {
+        try (InputStream in = Objects.requireNonNull(Schema.class.getResourceAsStream(script), script)) {
+            String text = new String(in.readAllBytes(), StandardCharsets.UTF_8).replaceAll("--.*", "");
+            // The name of an index cannot be qualified with a schema.
+            String renamed = Pattern.compile("(INDEX (IF NOT EXISTS )?)?baton_" + table.kind())
+                    .matcher(text)
+                    .replaceAll(name -> name.group(1) == null
+                            ? table.name()
+                            : "$1" + table.name().replace('.', '_'));
+            return List.of(renamed.strip().split(";"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+-- Upgrades the outbox from version 1 to version 2: delayed rows become tasks with the same due time.
+-- Stop all instances that use version 1 first. If the script is interrupted, run it again before you start any.
+-- If your table has another name, replace baton_outbox throughout. In the name of the index, leave out the schema.
+
+CREATE TABLE IF NOT EXISTS baton_outbox_tasks (
+    id BINARY(16) NOT NULL PRIMARY KEY,
+    chroot VARCHAR(500) NOT NULL,
+    queue_path VARCHAR(500) NOT NULL,
+    task_key VARCHAR(500) NOT NULL,
+    payload VARBINARY NOT NULL,
+    trace_context VARCHAR(512) NOT NULL,
+    due_at BIGINT NOT NULL
+);
+
+CREATE INDEX IF NOT EXISTS baton_outbox_tasks_due_at ON baton_outbox_tasks (due_at);
+
+-- The ID of a task is made from that of its row, so that a second run copies no row twice.
+-- LEAST keeps an endless delay from overflowing.
+INSERT INTO baton_outbox_tasks (id, chroot, queue_path, task_key, payload, trace_context, due_at)
+SELECT CAST(CAST(o.id AS BINARY(8)) AS BINARY(16)), chroot, queue_path, '', payload, trace_context,
+    created_at + LEAST(delay_millis, 9223372036854775807 - created_at)
+FROM baton_outbox o
+WHERE delay_millis > 0
+    AND NOT EXISTS (SELECT 1 FROM baton_outbox_tasks t WHERE t.id = CAST(CAST(o.id AS BINARY(8)) AS BINARY(16)));
+
+DELETE FROM baton_outbox WHERE delay_millis > 0
+    AND EXISTS (SELECT 1 FROM baton_outbox_tasks t WHERE t.id = CAST(CAST(baton_outbox.id AS BINARY(8)) AS BINARY(16)));
+
+ALTER TABLE baton_outbox DROP COLUMN delay_millis;
