@@ -46,10 +46,12 @@
   <properties>
     <!-- A release sets this to its commit. -->
     <baton.commit>unknown</baton.commit>
-    <!-- The last release, which is the second section of CHANGELOG.md. Until there is one, japicmp has nothing to compare
-         with. .ci/release checks both properties. -->
+    <!-- The last release, which is the second section of CHANGELOG.md. Until there is one, the gate skips japicmp.
+         .ci/release checks both properties. -->
     <baton.last.release></baton.last.release>
     <japicmp.skip>true</japicmp.skip>
+    <!-- What .ci/extended compares with until then: see .ci/build-released. -->
+    <baton.released.commit>1fd94510ab3fdaa511c89c97a467ced1922206c4</baton.released.commit>
     <!-- Modules with public packages set this to verify, which makes japicmp compare them with the last release. -->
     <baton.japicmp.phase>none</baton.japicmp.phase>
     <!-- Published modules that bundle libraries in a runnable jar set this to false, to get an SBOM. -->
@@ -773,6 +775,11 @@
               <parameter>
                 <postAnalysisScript>${maven.multiModuleProjectDirectory}/tools/release/breaks.groovy</postAnalysisScript>
                 <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+                <!-- The old jar is read with the new versions of the other modules, whose classes may have moved. If such
+                     a class is public, its own module reports that. -->
+                <ignoreMissingClassesByRegularExpressions>
+                  <ignoreMissingClassesByRegularExpression>dev\.baton\..*</ignoreMissingClassesByRegularExpression>
+                </ignoreMissingClassesByRegularExpressions>
                 <onlyModified>true</onlyModified>
                 <!-- BatonClient inherits its blocking methods from non-public classes, and exposes them through
                      synthetic bridges. -->

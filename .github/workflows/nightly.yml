@@ -15,7 +15,7 @@ jobs:
     timeout-minutes: 240
     steps:
       - uses: actions/checkout@v6
-        with: { persist-credentials: false }
+        with: { persist-credentials: false, fetch-depth: 0 } # .ci/build-released needs an earlier commit
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 17, cache: maven }
       - run: .ci/extended --require-containers -Dbaton.full=true

@@ -17,7 +17,7 @@ jobs:
     timeout-minutes: 240
     steps:
       - uses: actions/checkout@v6
-        with: { persist-credentials: false }
+        with: { persist-credentials: false, fetch-depth: 0 } # .ci/build-released needs an earlier commit
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 17 }
       - run: .ci/check

@@ -1,9 +1,10 @@
-// Fails the build if japicmp found a breaking change that the first section of CHANGELOG.md does not list.
+// Fails the build if japicmp found a breaking change that the upgrade steps in CHANGELOG.md do not name.
 // japicmp runs this script for each module with public packages, and passes the compared classes as jApiClasses.
 import japicmp.model.JApiChangeStatus
 
 def changelog = new File(System.getProperty('maven.multiModuleProjectDirectory'), 'CHANGELOG.md').getText('UTF-8')
-def section = changelog.split(/(?m)^## /)[1]
+// Only the steps from the last release count, and not a mention among the features or under a later heading.
+def steps = changelog.split(/(?m)^## /)[1].split(/(?m)^#+ /).find { it.startsWith('Upgrade steps') } ?: ''
 def isBreak = { !it.binaryCompatible || !it.sourceCompatible }
 
 def breaks = new TreeSet<String>()
@@ -17,9 +18,9 @@ for (type in jApiClasses.findAll(isBreak)) {
     }
 }
 
-def unnamed = breaks.findAll { !section.contains('`' + it + '`') && !section.contains('`' + it + '(') }
+def unnamed = breaks.findAll { !steps.contains('`' + it + '`') && !steps.contains('`' + it + '(') }
 if (unnamed) {
     throw new IllegalStateException('These changes break users of the last release: `' + unnamed.join('`, `') +
-            '`. Undo them, or name them in the first section of CHANGELOG.md.')
+            '`. Undo them, or name them under "### Upgrade steps" in the first section of CHANGELOG.md.')
 }
 return jApiClasses

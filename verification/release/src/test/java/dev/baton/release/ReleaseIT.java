@@ -412,13 +412,15 @@ class ReleaseIT {
             }
         }
         String entry = "- `BatonClient.whoAmI` is now `identities`.\n";
+        String steps = "### Upgrade steps\n";
         String build = apiCheck("client-core");
 
-        Files.writeString(next.resolve("CHANGELOG.md"), "## 99.0.0\n\n## " + version + "\n" + entry);
+        String elsewhere = entry + steps + "#### From 0.0.1\n" + entry + "## " + version + "\n" + steps + entry;
+        Files.writeString(next.resolve("CHANGELOG.md"), "## 99.0.0\n" + elsewhere);
         assertThat(workspace.run(next, build).failure())
                 .contains("These changes break users of the last release: `BatonClient.whoAmI`. ");
 
-        Files.writeString(next.resolve("CHANGELOG.md"), "## 99.0.0\n" + entry + "## " + version + "\n");
+        Files.writeString(next.resolve("CHANGELOG.md"), "## 99.0.0\n" + steps + entry + "## " + version + "\n");
         workspace.run(next, build).success();
     }
 
@@ -475,6 +477,19 @@ class ReleaseIT {
                 next.resolve("pom.xml"),
                 "<baton.last.release>1.1.0</baton.last.release><japicmp.skip>true</japicmp.skip>");
         assertThat(workspace.run(next, stage).failure()).contains("Remove japicmp.skip from pom.xml");
+    }
+
+    @Test
+    void theExtendedTierFailsInCiIfTheCloneLacksTheReleasedCommit() throws Exception {
+        Path shallow = folder.resolve("shallow");
+        workspace
+                .run(shallow, "git init -q && cp -a ../release/source/.ci .")
+                .success();
+        Files.writeString(shallow.resolve("pom.xml"), "<baton.released.commit>1234abcd</baton.released.commit>");
+
+        assertThat(workspace.run(shallow, "CI=true .ci/build-released").failure())
+                .contains("git fetch origin 1234abcd");
+        assertThat(workspace.run(shallow, "CI= .ci/build-released").success()).contains("not run: japicmp");
     }
 
     @Test

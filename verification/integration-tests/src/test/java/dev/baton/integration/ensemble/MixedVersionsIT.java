@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Tests that servers of this build and of an earlier one understand each other's messages and files. The system property
  * {@code baton.earlier.jar} names the runnable jar of the earlier server. Without it, the tests are reported as skipped.
- * {@code .ci/release upgrade} runs them with the last release.
+ * {@code .ci/release upgrade} runs them with the last release, and until there is one, {@code .ci/extended} with the
+ * commit that counts as released.
  */
 @ExtendWith(ServerLogs.class)
 @EnabledIfSystemProperty(
