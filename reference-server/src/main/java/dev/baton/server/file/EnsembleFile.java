@@ -24,11 +24,14 @@ import org.jspecify.annotations.Nullable;
  * standaloneSince=2a        only if a standalone server has used this directory
  * name=restore-test    only if an operator has named the ensemble
  * copiedUpTo=2a        only if the data came from another ensemble
- * #reported.1=2:2a     the latest epoch and zxid that voter 1 has had. Earlier versions ignore lines with #
+ * #reported.1=2:2a     the latest epoch and zxid that voter 1 has had
  * server.1=...         the last active list of members
  * proposed:
  * server.1=...         a later list that may be active
  * </pre>
+ *
+ * <p>A later version may add lines. If one starts with {@code #}, it is optional: this version ignores it, and writes it
+ * back. Any other unknown line may change the meaning of the file, which is therefore refused.
  *
  * <p>The file is replaced as a whole, and the new one is durable before {@link #save} returns.
  */
@@ -46,6 +49,9 @@ final class EnsembleFile {
 
     private final DataDir dir;
 
+    /** The optional lines that {@link #load} did not know. Recovery sets them before other threads save the file. */
+    private String optionalLines = "";
+
     EnsembleFile(DataDir dir) {
         this.dir = dir;
     }
@@ -58,17 +64,17 @@ final class EnsembleFile {
             return null;
         }
         try {
-            return parse(dir.readText(file).lines().toList());
+            return parse(file);
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
             throw new StorageException(
                     "File " + file + " cannot be parsed (" + e.getMessage()
-                            + "). Restore it from a backup, or remove the whole data directory of this member so that"
-                            + " it resynchronizes from the others.",
+                            + "). If a newer version of Baton wrote it, use that version. Otherwise it is damaged: restore"
+                            + " it, or move this member's data directory away so that it resynchronizes from the others.",
                     e);
         }
     }
 
-    private static EnsembleRecord parse(List<String> lines) {
+    private EnsembleRecord parse(Path file) throws IOException {
         long id = 0;
         long epoch = 0;
         long standaloneSince = EnsembleRecord.NOT_ALONE;
@@ -78,7 +84,8 @@ final class EnsembleFile {
         List<String> members = new ArrayList<>();
         List<String> proposed = new ArrayList<>();
         List<String> list = members;
-        for (String line : lines) {
+        StringBuilder optional = new StringBuilder();
+        for (String line : dir.readText(file).lines().toList()) {
             if (line.startsWith(ID)) {
                 id = Long.parseUnsignedLong(line.substring(ID.length()), HEX);
             } else if (line.startsWith(EPOCH)) {
@@ -97,10 +104,17 @@ final class EnsembleFile {
                         new HistoryEnd(Long.parseLong(parts[1]), Long.parseUnsignedLong(parts[2], HEX)));
             } else if (line.equals(PROPOSED)) {
                 list = proposed;
+            } else if (line.startsWith("#")) {
+                optional.append(line).append('\n');
+            } else if (hasUnknownKey(line)) {
+                throw new StorageException("File " + file + " has the line '" + line + "', which this version does not"
+                        + " know. Keep the files, and use the version of Baton that wrote it, or a later one. If no newer"
+                        + " version has used this directory, the file is damaged: restore it.");
             } else if (!line.isBlank()) {
                 list.add(line);
             }
         }
+        optionalLines = optional.toString();
         return new EnsembleRecord(
                 new EnsembleId(id, epoch),
                 standaloneSince,
@@ -109,6 +123,13 @@ final class EnsembleFile {
                 name,
                 copiedUpTo,
                 reported);
+    }
+
+    /** Returns whether a line is a well-formed entry or heading, but not part of a member list. */
+    private static boolean hasUnknownKey(String line) {
+        return line.matches("[\\w.-]+[=:].*")
+                && !EnsembleConfig.Builder.isMemberKey(line)
+                && !line.startsWith("version=");
     }
 
     private static @Nullable EnsembleConfig parseConfig(List<String> lines) {
@@ -132,6 +153,7 @@ final class EnsembleFile {
                                 + entry.getValue().epoch() + ":"
                                 + Long.toHexString(entry.getValue().zxid()) + "\n")
                         .collect(Collectors.joining())
+                + optionalLines
                 + (active == null ? "" : active.text()) + "\n"
                 + (pending == null ? "" : PROPOSED + "\n" + pending.text() + "\n");
         dir.replaceText(dir.snapshots().resolve(NAME), text);

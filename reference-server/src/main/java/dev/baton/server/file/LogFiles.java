@@ -185,6 +185,12 @@ final class LogFiles implements AutoCloseable {
             // The header's sector never reached the disk. The rest of the file shows whether this is a torn write or
             // damage.
             endFile(LogTail.inspect(in, recordEnd, recordZxid, writtenByMember));
+        } else if (magic == LogFormat.MAGIC && version > LogFormat.VERSION) {
+            // The header has no checksum, so this can also be damage.
+            throw new StorageException(
+                    StorageException.newerFormat("Transaction log " + file, version, LogFormat.VERSION)
+                                    .getMessage()
+                            + " If no newer version has used this directory, the file is damaged: restore it.");
         } else if (magic != LogFormat.MAGIC || version != LogFormat.VERSION) {
             throw damaged(new Position(file, 0), "the file does not begin with a log header");
         }

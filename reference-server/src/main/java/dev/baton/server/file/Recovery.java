@@ -112,6 +112,8 @@ final class Recovery {
 
     RecoveredState run() throws IOException {
         long begun = System.nanoTime();
+        // Read this file before changing any other, because it can show that the directory needs a newer version.
+        ensemble.load();
         dir.deleteLeftovers();
         // Finish an interrupted snapshot installation first: until then, the files can be a partial old history.
         new HistoryRewriter(dir, options).resume();
@@ -155,6 +157,7 @@ final class Recovery {
     /** A dry run of {@link #run}, with the same result or exception. A server may be running on the directory. */
     RecoveredState check() throws IOException {
         dryRun = true;
+        ensemble.load();
         dir.refuseMixedUp();
         checkNewestLog();
         epochs.load();
@@ -279,6 +282,7 @@ final class Recovery {
         List<String> rejected = new ArrayList<>();
         DataDir.Numbered wrongDigest = null;
         for (DataDir.Numbered file : snapshots.subList(0, Math.min(SNAPSHOTS_TRIED_MAX, snapshots.size()))) {
+            SnapshotReader.refuseNewerFormat(opener, file);
             // Apache ZooKeeper leaves an incomplete file if it is interrupted, so that does not count as damage.
             if (!SnapshotReader.looksComplete(opener, file)) {
                 rejected.add(file.path().getFileName() + ": incomplete");
@@ -466,7 +470,7 @@ final class Recovery {
             throw new StorageException(
                     "Transaction 0x" + Long.toHexString(log.zxid()) + " in "
                             + log.position().file() + " cannot be parsed (" + e
-                            + "). It may come from a newer version of the server.",
+                            + "). If a newer version of the server wrote it, use that version.",
                     e);
         }
     }

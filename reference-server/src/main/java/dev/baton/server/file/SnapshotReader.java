@@ -1,5 +1,6 @@
 package dev.baton.server.file;
 
+import dev.baton.server.storage.StorageException;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.tree.SnapshotParser;
 import dev.baton.server.tree.StoredZnode;
@@ -117,8 +118,36 @@ final class SnapshotReader {
         throw new MalformedRecordException("the snapshot is truncated in the middle of a record, at byte " + position);
     }
 
+    /**
+     * Fails if a snapshot has a newer format. Otherwise it would be skipped as damaged or incomplete, and later purged,
+     * although it may hold data that no other file has.
+     */
+    static void refuseNewerFormat(FileOpener files, DataDir.Numbered file) {
+        try (InputStream in = open(files, file)) {
+            WireReader header = new WireReader(in.readNBytes(HEADER_BYTES));
+            int version = header.readInt() == SnapshotFormat.MAGIC ? header.readInt() : 0;
+            // Damage can raise the version too. The file then still ends with a seal, but its checksum is wrong.
+            if (version > SnapshotFormat.VERSION && sealOf(files, file) != Seal.BROKEN) {
+                throw StorageException.newerFormat("Snapshot " + file.path(), version, SnapshotFormat.VERSION);
+            }
+        } catch (IOException | MalformedRecordException e) {
+            // The file is damaged or incomplete, which the caller finds out when it reads the file.
+        }
+    }
+
     /** Returns whether the checksum at the end of a snapshot matches all bytes before it. */
     static boolean matchesChecksum(FileOpener files, DataDir.Numbered file) throws IOException {
+        return sealOf(files, file) == Seal.INTACT;
+    }
+
+    /** How a snapshot ends. {@code ABSENT} means that its last bytes are not a seal at all. */
+    private enum Seal {
+        INTACT,
+        BROKEN,
+        ABSENT
+    }
+
+    private static Seal sealOf(FileOpener files, DataDir.Numbered file) throws IOException {
         int sealBytes = Long.BYTES + SEAL_END.length;
         try (InputStream in = open(files, file)) {
             Adler32 adler = new Adler32();
@@ -126,16 +155,19 @@ final class SnapshotReader {
             // checksum.
             byte[] buffer = new byte[sealBytes + PART_BYTES];
             if (in.readNBytes(buffer, 0, sealBytes) < sealBytes) {
-                return false;
+                return Seal.ABSENT;
             }
             int length;
             while ((length = in.read(buffer, sealBytes, PART_BYTES)) > 0) {
                 adler.update(buffer, 0, length);
                 System.arraycopy(buffer, length, buffer, 0, sealBytes);
             }
-            return new WireReader(buffer).readLong() == adler.getValue();
+            if (!Arrays.equals(buffer, Long.BYTES, sealBytes, SEAL_END, 0, SEAL_END.length)) {
+                return Seal.ABSENT;
+            }
+            return new WireReader(buffer).readLong() == adler.getValue() ? Seal.INTACT : Seal.BROKEN;
         } catch (ZipException | EOFException | MalformedRecordException e) {
-            return false;
+            return Seal.BROKEN;
         }
     }
 

@@ -73,10 +73,15 @@ public final class StoredHistory {
         return new StoredHistory(dir);
     }
 
-    /** Returns the complete snapshots, oldest first. */
+    /**
+     * Returns the complete snapshots, oldest first.
+     *
+     * @throws StorageException if a snapshot has a newer format
+     */
     public List<Snapshot> snapshots() throws IOException {
         List<Snapshot> whole = new ArrayList<>();
         for (DataDir.Numbered file : dir.snapshotFiles()) {
+            SnapshotReader.refuseNewerFormat(dir.files(), file);
             if (SnapshotReader.looksComplete(dir.files(), file)) {
                 whole.add(0, new Snapshot(file.path(), file.zxid()));
             }

@@ -13,4 +13,10 @@ public final class StorageException extends RuntimeException {
     public StorageException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
+
+    /** Returns the exception for a file whose format number is higher than the highest that this version reads. */
+    public static StorageException newerFormat(String file, long format, int supported) {
+        return new StorageException(file + " has format " + format + ", but this version reads only formats up to "
+                + supported + ". Use the version of Baton that wrote it, or a later one.");
+    }
 }
