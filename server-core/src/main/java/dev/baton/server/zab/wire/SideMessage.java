@@ -33,7 +33,7 @@ public sealed interface SideMessage {
     /**
      * Decodes a payload.
      *
-     * @return the message, or null for an unknown type from a later version
+     * @return the message, or null for an unknown type or member state from a later version
      * @throws MalformedRecordException if the content does not match the type
      */
     static @Nullable SideMessage decode(PeerMessage.Side side) {
@@ -50,7 +50,7 @@ public sealed interface SideMessage {
                         in.readInt(),
                         new Resources(in.readLong(), in.readLong(), in.readLong()),
                         readByMember(in));
-            case StateChange.TYPE -> new StateChange(in.readLong(), in.readLong(), readState(in), in.readLong());
+            case StateChange.TYPE -> readStateChange(in);
             case Digests.TYPE -> new Digests(in.readLong(), readByMember(in));
             case Health.TYPE -> new Health(readByMember(in));
             case AdminCall.TYPE ->
@@ -61,13 +61,16 @@ public sealed interface SideMessage {
         };
     }
 
-    private static StateChange.State readState(WireReader in) {
-        StateChange.State[] states = StateChange.State.values();
+    private static @Nullable StateChange readStateChange(WireReader in) {
+        long member = in.readLong();
+        long wallMillis = in.readLong();
         int state = in.readInt();
-        if (state < 0 || state >= states.length) {
-            throw new MalformedRecordException("unknown member state " + state);
+        long leader = in.readLong();
+        if (state < 0) {
+            throw new MalformedRecordException("negative member state " + state);
         }
-        return states[state];
+        StateChange.State[] states = StateChange.State.values();
+        return state < states.length ? new StateChange(member, wallMillis, states[state], leader) : null;
     }
 
     private static SortedMap<Long, Long> readByMember(WireReader in) {
