@@ -321,7 +321,7 @@ public record Backup(Path file, Manifest manifest) {
         return list(directory, problem -> {});
     }
 
-    /** Like {@link #list(Path)}, but reports each file that it cannot read, such as another user's or a truncated one. */
+    /** Like {@link #list(Path)}, but reports each file that it cannot read, such as another user's, a truncated one or one in a newer format. */
     public static List<Backup> list(Path directory, Consumer<String> problems) throws IOException {
         List<Path> files;
         try (Stream<Path> all = Files.list(directory)) {
@@ -335,7 +335,7 @@ public record Backup(Path file, Manifest manifest) {
                 ZipEntry manifest = zip.getEntry(Manifest.NAME);
                 if (manifest != null) {
                     byte[] text = zip.getInputStream(manifest).readAllBytes();
-                    found.add(new Backup(file, Manifest.parse(new String(text, StandardCharsets.UTF_8))));
+                    found.add(new Backup(file, Manifest.parse(file, new String(text, StandardCharsets.UTF_8))));
                 }
             } catch (NoSuchFileException e) {
                 // Another process has just deleted an old backup.

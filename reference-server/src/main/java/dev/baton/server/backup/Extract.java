@@ -20,23 +20,35 @@ import java.util.zip.ZipInputStream;
 
 /** The files of a backup, extracted to a temporary directory and verified against their checksums. */
 record Extract(Path dir, Manifest manifest) implements AutoCloseable {
-    /** @throws StorageException if the file is not a backup, or a checksum is wrong */
+    /** @throws StorageException if the file is not a backup, has a newer format, or a checksum is wrong */
     static Extract of(Path backup, FileProgress files) throws IOException {
         Path dir = Files.createTempDirectory("baton-backup");
         try {
             Files.createDirectory(dir.resolve("version-2"));
             SortedMap<String, String> checksums = new TreeMap<>();
+            String foreign = null;
             files.begin("Unpacking", List.of(backup));
             try (ZipInputStream zip = new ZipInputStream(Channels.newInputStream(files.read(backup)))) {
                 for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                    checksums.put(entry.getName(), extract(zip, dir, entry.getName()));
+                    Path target = dir.resolve(entry.getName()).normalize();
+                    if (target.startsWith(dir)
+                            && Files.isDirectory(target.resolveSibling(""))
+                            && !Files.isDirectory(target)) {
+                        checksums.put(entry.getName(), extract(zip, target));
+                    } else {
+                        foreign = entry.getName();
+                    }
                 }
             }
             Path manifest = dir.resolve(Manifest.NAME);
             if (!Files.exists(manifest)) {
                 throw new StorageException(backup + " is not a complete backup: it has no manifest.");
             }
-            Manifest read = Manifest.parse(Files.readString(manifest, StandardCharsets.UTF_8));
+            Manifest read = Manifest.parse(backup, Files.readString(manifest, StandardCharsets.UTF_8));
+            // Check this after the manifest, which is the last entry, because a newer format may have other files.
+            if (foreign != null) {
+                throw new StorageException(backup + " contains a file that is not part of a backup: " + foreign);
+            }
             for (Map.Entry<String, String> file : read.checksums().entrySet()) {
                 if (!file.getValue().equals(checksums.get(file.getKey()))) {
                     throw new StorageException(
@@ -53,12 +65,7 @@ record Extract(Path dir, Manifest manifest) implements AutoCloseable {
         }
     }
 
-    private static String extract(InputStream in, Path dir, String name) throws IOException {
-        Path target = dir.resolve(name).normalize();
-        Path folder = target.resolveSibling("");
-        if (!target.startsWith(dir) || !Files.isDirectory(folder) || Files.isDirectory(target)) {
-            throw new StorageException("The archive contains a file that is not part of a backup: " + name);
-        }
+    private static String extract(InputStream in, Path target) throws IOException {
         ChecksumOutput out = new ChecksumOutput(Files.newOutputStream(target));
         try (out) {
             in.transferTo(out);

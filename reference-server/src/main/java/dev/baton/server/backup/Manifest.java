@@ -3,6 +3,8 @@ package dev.baton.server.backup;
 import dev.baton.server.storage.StorageException;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.file.Path;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Properties;
@@ -28,6 +30,10 @@ public record Manifest(
         SortedMap<String, String> checksums) {
     static final String NAME = "manifest";
 
+    /** The format of backups. Raise it only for a change that earlier versions must not ignore. */
+    private static final int CURRENT_FORMAT = 1;
+
+    private static final String FORMAT = "format";
     private static final String TIME = "time";
     private static final String SNAPSHOT_ZXID = "snapshotZxid";
     private static final String LAST_ZXID = "lastZxid";
@@ -38,6 +44,7 @@ public record Manifest(
 
     String text() {
         StringBuilder text = new StringBuilder();
+        line(text, FORMAT, Integer.toString(CURRENT_FORMAT));
         line(text, TIME, time.toString());
         line(text, SNAPSHOT_ZXID, Long.toHexString(snapshotZxid));
         line(text, LAST_ZXID, Long.toHexString(lastZxid));
@@ -53,11 +60,17 @@ public record Manifest(
         text.append(key).append('=').append(value).append('\n');
     }
 
-    /** @throws StorageException if the text is not a manifest */
-    static Manifest parse(String text) {
+    /** @throws StorageException if the text is not a manifest, or the backup has a newer format */
+    static Manifest parse(Path backup, String text) {
         Properties lines = new Properties();
         try {
             lines.load(new StringReader(text));
+            long format = Long.parseLong(lines.getProperty(FORMAT, "1"));
+            if (format > CURRENT_FORMAT) {
+                throw StorageException.newerFormat("Backup " + backup, format, CURRENT_FORMAT);
+            } else if (format < 1) {
+                throw new IllegalArgumentException("there is no format " + format);
+            }
             StringBuilder members = new StringBuilder();
             SortedMap<String, String> checksums = new TreeMap<>();
             for (Map.Entry<Object, Object> line : new TreeMap<>(lines).entrySet()) {
@@ -76,8 +89,9 @@ public record Manifest(
                     lines.getProperty(ENSEMBLE, ""),
                     members.toString(),
                     checksums);
-        } catch (IOException | RuntimeException e) {
-            throw new StorageException("Cannot parse the backup manifest: " + e.getMessage(), e);
+        } catch (IOException | IllegalArgumentException | DateTimeException e) {
+            throw new StorageException(
+                    "Cannot parse the manifest of " + backup + " (" + e.getMessage() + "). Use another backup.", e);
         }
     }
 }

@@ -9,6 +9,7 @@ import dev.baton.data.Acl;
 import dev.baton.data.Stat;
 import dev.baton.server.backup.ZnodeState;
 import dev.baton.server.net.admin.JsonReader;
+import dev.baton.server.storage.StorageException;
 import dev.baton.server.tree.SequenceCounter;
 import dev.baton.server.tree.ZnodeLifetime;
 import dev.baton.wire.path.ZnodePath;
@@ -28,10 +29,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The format of an export. Each line is a JSON object with one znode, parents first. The last line says that the export
- * is complete, so an import detects a truncated file.
+ * is complete, so an import detects a truncated file. The first line also has the format number, since earlier
+ * versions ignore an unknown field but would reject a header line.
  */
 public final class ExportFile {
     private static final String COMPLETE = "complete";
+    private static final String FORMAT = "format";
+
+    /** The format of exports. Raise it only for a change that earlier versions must not ignore. */
+    private static final int CURRENT_FORMAT = 1;
 
     private ExportFile() {}
 
@@ -43,6 +49,7 @@ public final class ExportFile {
         private final boolean hasChroot;
         private long exported;
         private long ephemerals;
+        private boolean isFirstLine = true;
 
         /**
          * Creates a writer.
@@ -92,12 +99,16 @@ public final class ExportFile {
 
         /** Prints the end marker, which shows that the export is complete. */
         public void end() throws IOException {
-            print(Map.of(COMPLETE, true));
+            print(new LinkedHashMap<>(Map.of(COMPLETE, true)));
             baton.printNote("Exported " + exported + " znodes"
                     + (ephemerals == 0 ? "." : ", and skipped " + ephemerals + " ephemeral ones."));
         }
 
-        private void print(Map<String, ? extends @Nullable Object> object) throws IOException {
+        private void print(Map<String, @Nullable Object> object) throws IOException {
+            if (isFirstLine) {
+                object.put(FORMAT, CURRENT_FORMAT);
+                isFirstLine = false;
+            }
             printer.print("", object);
             printer.checkWritten();
         }
@@ -106,6 +117,7 @@ public final class ExportFile {
     /** Reads an export, keeping only one line in memory at a time. */
     static final class Reader implements Closeable {
         private final BufferedReader lines;
+        private final String name;
         private final @Nullable String target;
         private @Nullable String root;
         private long number;
@@ -113,9 +125,12 @@ public final class ExportFile {
 
         /**
          * Opens an export file. The target is the path to import its first znode at, or null to keep the original path.
+         *
+         * @param name what messages call the export, since the file may be a temporary copy
          */
-        Reader(Path file, @Nullable String target) throws IOException {
+        Reader(Path file, String name, @Nullable String target) throws IOException {
             this.lines = Files.newBufferedReader(file);
+            this.name = name;
             this.target = target;
         }
 
@@ -133,6 +148,7 @@ public final class ExportFile {
                 }
                 Map<String, @Nullable Object> object =
                         JsonReader.readObject(new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8)));
+                checkFormat(member(object, FORMAT, Long.class));
                 if (!object.containsKey(COMPLETE)) {
                     return znodeOf(object);
                 }
@@ -144,6 +160,14 @@ public final class ExportFile {
             } catch (IOException | IllegalArgumentException | CommandException e) {
                 throw new CommandException(
                         ExitCode.FAILED, "Line " + number + " of the export is invalid: " + e.getMessage());
+            }
+        }
+
+        private void checkFormat(@Nullable Long format) {
+            if (format != null && format > CURRENT_FORMAT) {
+                throw StorageException.newerFormat(name, format, CURRENT_FORMAT);
+            } else if (format != null && format < 1) {
+                throw new IllegalArgumentException("there is no format " + format);
             }
         }
 

@@ -162,7 +162,8 @@ public final class ImportCommand extends ZnodeCommand {
             throws InterruptedException, IOException {
         Counts counts = new Counts();
         baton.progress().begin(writes ? "Importing" : "Checking", total, counts.read::get);
-        try (ExportFile.Reader reader = new ExportFile.Reader(export, target)) {
+        String name = file.equals("-") ? "The export on standard input" : "Export " + file;
+        try (ExportFile.Reader reader = new ExportFile.Reader(export, name, target)) {
             boolean isNew = false;
             for (List<ZnodeState> part = nextPart(reader); !part.isEmpty(); part = nextPart(reader)) {
                 if (counts.read.get() == 0) {

@@ -30,6 +30,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,6 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecoveryToolsTest {
     private static final CreateOptions SEQUENTIAL = CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL);
     private static final CreateOptions EPHEMERAL = CreateOptions.of(CreateMode.EPHEMERAL);
+    private static final Path RELEASED = Path.of("src/test/resources/released/47ee8a3e1");
     private static final String WITH_HTTP = "admin.enableServer=true\nadmin.serverPort=0\n";
 
     @TempDir
@@ -260,6 +263,126 @@ class RecoveryToolsTest {
 
         assertThat(client.getChildren("/copy").names()).hasSize(3);
         assertThat(nextJob("/copy")).isGreaterThan("job-0000000006");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"export.ndjson", "at-export.ndjson"})
+    void anExportOfAReleasedBuildIsImportedAndWrittenAsBefore(String name) throws InterruptedException, IOException {
+        start("secured", "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=");
+        String released = Files.readString(Files.copy(RELEASED.resolve(name), dir.resolve("export")));
+
+        run(0, "import DIR/export --auth digest:super:secret");
+
+        assertThat(client.getData("/log").text()).isEqualTo("gr\u00fcn\n");
+        assertThat(client.getData("/log/binary").data()).containsExactly(0, -1, -61, '\r', '\n');
+        assertThat(SequenceCounter.of(client.exists("/log").orElseThrow())).isGreaterThanOrEqualTo(5);
+        // Only this command shows containers and TTLs. An import may leave a counter higher than it was.
+        String written = run(0, "at " + now() + " export /log --from DIR/secured -o ndjson");
+        assertThat(written.replaceFirst("\"sequence\":\\d+", "\"sequence\":5"))
+                .isEqualToNormalizingNewlines(released.replaceFirst("}", ",\"format\":1}"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'path':'/new','format':2}\n{'complete':true}",
+                "{'format':2}\nsomething else",
+                "{'path':'/new'}\n{'complete':true,'format':2}"
+            })
+    void anExportInANewerFormatIsRefused(String export) throws InterruptedException, IOException {
+        Path file = Files.writeString(dir.resolve("export"), export.replace('\'', '"'));
+
+        run(ExitCode.FAILED, "import DIR/export");
+
+        assertThat(err.toString()).contains(file + " has format 2", "up to 1", "version of Baton that wrote it");
+        assertThat(client.exists("/new")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "true"})
+    void anExportWithAnInvalidFormatIsReportedAsInvalid(String format) throws IOException {
+        Files.writeString(dir.resolve("export"), "{\"complete\":true,\"format\":" + format + "}");
+
+        run(ExitCode.FAILED, "import DIR/export");
+
+        assertThat(err.toString()).contains("Line 1 of the export is invalid", "format");
+    }
+
+    /** Saves a backup, and then changes the format number in its manifest. */
+    private Path saveBackupWithFormat(String format) throws IOException {
+        Path backup = Files.createDirectory(dir.resolve("backups")).resolve("other.zip");
+        run(0, "backup save --data-dir DIR/data DIR/backups/other.zip");
+        try (FileSystem zip = FileSystems.newFileSystem(backup)) {
+            Path manifest = zip.getPath("manifest");
+            Files.writeString(
+                    manifest,
+                    "format=" + format + "\n" + Files.readString(manifest).replace("format=1\n", ""));
+        }
+        return backup;
+    }
+
+    @Test
+    void aBackupInANewerFormatIsRefused() throws IOException {
+        Path backup = saveBackupWithFormat("2");
+
+        for (String command : List.of(
+                "backup verify FILE",
+                "backup list DIR/backups",
+                "restore FILE --to DIR/restored",
+                "at " + now() + " ls / --from FILE",
+                "log show --from FILE",
+                "undo /app --yes --from FILE --at " + now())) {
+            run(ExitCode.FAILED, command.replace("FILE", "DIR/backups/other.zip"));
+            assertThat(err.toString())
+                    .as(command)
+                    .contains(backup + " has format 2", "up to 1", "version of Baton that wrote it");
+        }
+        assertThat(dir.resolve("restored")).doesNotExist();
+    }
+
+    @Test
+    void aNewerBackupIsRefusedForItsFormatWhateverElseItContains() throws IOException {
+        Path backup = dir.resolve("newer.zip");
+        try (FileSystem zip = FileSystems.newFileSystem(backup, Map.of("create", "true"))) {
+            Files.writeString(Files.createDirectory(zip.getPath("version-3")).resolve("pages"), "new");
+            Files.writeString(zip.getPath("manifest"), "format=2\n");
+        }
+
+        run(ExitCode.FAILED, "backup verify DIR/newer.zip");
+
+        assertThat(err.toString()).contains(backup + " has format 2");
+    }
+
+    @Test
+    void backupsContinueBesideANewerOneAndNeverDeleteIt() throws IOException {
+        Path newer = saveBackupWithFormat("2");
+
+        run(0, "backup save --data-dir DIR/data --keep 1 DIR/backups");
+
+        assertThat(newer).exists();
+        assertThat(err.toString()).contains(newer + " has format 2");
+        assertThat(Backup.list(dir.resolve("backups"))).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "x"})
+    void aBackupWithAnInvalidFormatIsReportedAsInvalid(String format) throws IOException {
+        Path backup = saveBackupWithFormat(format);
+
+        run(ExitCode.FAILED, "backup verify DIR/backups/other.zip");
+
+        assertThat(err.toString()).contains("Cannot parse the manifest of " + backup);
+    }
+
+    @Test
+    void aBackupWithAForeignFileIsRefused() throws IOException {
+        try (FileSystem zip = FileSystems.newFileSystem(saveBackupWithFormat("1"))) {
+            Files.writeString(Files.createDirectory(zip.getPath("other")).resolve("file"), "foreign");
+        }
+
+        run(ExitCode.FAILED, "backup verify DIR/backups/other.zip");
+
+        assertThat(err.toString()).contains("not part of a backup: other/file");
     }
 
     @Test
