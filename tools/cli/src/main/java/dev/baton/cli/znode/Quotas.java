@@ -11,6 +11,7 @@ import dev.baton.wire.path.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ public final class Quotas {
     private static final String ROOT = "/zookeeper/quota";
     private static final String LIMITS = "/zookeeper_limits";
     private static final String STATS = "/zookeeper_stats";
+    private static final Set<String> KNOWN = Set.of("count", "bytes", "byteHardLimit", "countHardLimit");
     private static final Pattern VALUE = Pattern.compile("(\\w+)=(-?\\d+)");
 
     private Quotas() {}
@@ -51,8 +53,15 @@ public final class Quotas {
 
         @Override
         public String toString() {
-            return "count=" + get("count") + ",bytes=" + get("bytes") + "=;byteHardLimit=" + get("byteHardLimit")
-                    + ";countHardLimit=" + get("countHardLimit");
+            StringBuilder text = new StringBuilder("count=" + get("count") + ",bytes=" + get("bytes")
+                    + "=;byteHardLimit=" + get("byteHardLimit") + ";countHardLimit=" + get("countHardLimit"));
+            // Keep the limits that only a later version knows.
+            values.forEach((name, value) -> {
+                if (!KNOWN.contains(name)) {
+                    text.append(';').append(name).append('=').append(value);
+                }
+            });
+            return text.toString();
         }
     }
 

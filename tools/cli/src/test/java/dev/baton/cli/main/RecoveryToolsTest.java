@@ -30,6 +30,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -383,6 +384,20 @@ class RecoveryToolsTest {
         run(ExitCode.FAILED, "backup verify DIR/backups/other.zip");
 
         assertThat(err.toString()).contains("not part of a backup: other/file");
+    }
+
+    @Test
+    void changingAQuotaKeepsTheLimitsOfALaterVersion() throws InterruptedException {
+        String limits = "/zookeeper/quota/app/zookeeper_limits";
+        client.create("/app", null);
+        run(0, "setquota -n 5 /app");
+        client.setData(limits, (client.getData(limits).text() + ";watchLimit=7").getBytes(StandardCharsets.UTF_8));
+
+        run(0, "setquota -N 9 /app");
+        run(0, "delquota -n /app");
+
+        assertThat(client.getData(limits).text())
+                .isEqualTo("count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=9;watchLimit=7");
     }
 
     @Test
