@@ -131,7 +131,7 @@ public sealed class JobControl permits ScheduledJob {
     /** Asynchronous version of {@link #resume}. */
     @CheckReturnValue
     public CompletableFuture<JobStatus> resumeAsync() {
-        return changeMode("resume", job -> job.control().mode() == Mode.PAUSED ? job.resumed() : job);
+        return changeMode("resume", job -> job.isPaused() ? job.resumed() : job);
     }
 
     /**
@@ -176,7 +176,7 @@ public sealed class JobControl permits ScheduledJob {
         NodeUpdate.Change ifDifferent = present -> {
             JobState before = stateOf(verb, present);
             JobState after = change.apply(before);
-            return after.equals(before) ? null : JobJson.write(after);
+            return after.equals(before) ? null : JobJson.write(after, present.bytes());
         };
         return Futures.mapped(NodeUpdate.runAsync(view, verb, state, ifDifferent, client.operationTimeout()), answer);
     }

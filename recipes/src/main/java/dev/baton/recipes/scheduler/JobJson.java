@@ -3,22 +3,35 @@ package dev.baton.recipes.scheduler;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.baton.recipes.internal.json.Json;
 import dev.baton.recipes.internal.json.JsonValue;
+import dev.baton.recipes.scheduler.JobState.Mode;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the state of a job as JSON. */
+/** Reads and writes the state of a job as JSON. A write keeps the fields and constants that this version does not know. */
 final class JobJson {
     static final int MESSAGE_CHARS_MAX = 500;
 
+    // List each field that is written below. Otherwise its stored value is copied after the new one, and replaces it.
+    private static final Set<String> STATE_FIELDS = Set.of(
+            "cursor mode runRequested cancelRequested retry schedule next created unmet running lastSuccess history"
+                    .split(" "));
+    private static final Set<String> RUN_FIELDS =
+            Set.of("due started ended outcome instance token manual attempt message".split(" "));
+
     private JobJson() {}
 
-    static byte[] write(JobState state) {
+    /** Writes a state that replaces the given data. */
+    static byte[] write(JobState state, byte[] replaced) {
+        JsonValue stored = stateOrNull(replaced);
         return Json.object(out -> {
+            Mode mode = state.control().mode();
             out.writeNumberField("cursor", state.cursorMillis());
-            out.writeStringField("mode", state.control().mode().name());
+            out.writeStringField(
+                    "mode", mode == Mode.UNKNOWN ? stored.get("mode").asText() : mode.name());
             out.writeBooleanField("runRequested", state.control().runRequested());
             out.writeBooleanField("cancelRequested", state.control().cancelRequested());
             out.writeNumberField("retry", state.control().retryMillis());
@@ -26,36 +39,65 @@ final class JobJson {
             out.writeNumberField("next", state.plan().nextMillis());
             out.writeNumberField("created", state.progress().createdMillis());
             out.writeNumberField("unmet", state.progress().unmetMillis());
-            writeField(out, "running", state.running());
-            writeField(out, "lastSuccess", state.progress().lastSuccess());
+            writeField(out, "running", state.running(), stored);
+            writeField(out, "lastSuccess", state.progress().lastSuccess(), stored);
+            List<JsonValue> storedRuns = new ArrayList<>(stored.get("history").elements());
+            storedRuns.add(stored.get("running")); // it may have ended since
             out.writeArrayFieldStart("history");
             for (JobRun run : state.history()) {
-                write(out, run);
+                write(out, run, removeMatch(run, storedRuns));
             }
             out.writeEndArray();
+            stored.writeFieldsExcept(STATE_FIELDS, out);
         });
     }
 
-    private static void writeField(JsonGenerator out, String name, @Nullable JobRun run) throws IOException {
-        if (run != null) {
-            out.writeFieldName(name);
-            write(out, run);
+    private static JsonValue stateOrNull(byte[] json) {
+        try {
+            read(json);
+            return JsonValue.parseObject(json);
+        } catch (IOException e) {
+            return JsonValue.NULL; // keep nothing of data that is not a job's state
         }
     }
 
-    private static void write(JsonGenerator out, JobRun run) throws IOException {
+    private static void writeField(JsonGenerator out, String name, @Nullable JobRun run, JsonValue stored)
+            throws IOException {
+        if (run != null) {
+            out.writeFieldName(name);
+            write(out, run, removeMatch(run, new ArrayList<>(List.of(stored.get(name)))));
+        }
+    }
+
+    /** Removes and returns the first stored record of an attempt, whether or not it had ended, or a JSON null. */
+    private static JsonValue removeMatch(JobRun run, List<JsonValue> storedRuns) throws IOException {
+        for (int i = 0; i < storedRuns.size(); i++) {
+            JobRun other = readOptionalRun(storedRuns.get(i));
+            if (other != null && other.isSameAttemptAs(run)) {
+                return storedRuns.remove(i);
+            }
+        }
+        return JsonValue.NULL;
+    }
+
+    private static void write(JsonGenerator out, JobRun run, JsonValue stored) throws IOException {
+        JobOutcome outcome = run.outcome();
         String message = run.message();
+        // A later release may allow longer messages.
+        boolean whole = message.length() <= MESSAGE_CHARS_MAX
+                || message.equals(stored.get("message").asText());
         out.writeStartObject();
         out.writeNumberField("due", run.due().toEpochMilli());
         out.writeNumberField("started", run.started().toEpochMilli());
         out.writeNumberField("ended", run.ended().toEpochMilli());
-        out.writeStringField("outcome", run.outcome().name());
+        out.writeStringField(
+                "outcome", outcome == JobOutcome.UNKNOWN ? stored.get("outcome").asText() : outcome.name());
         out.writeStringField("instance", run.instance());
         out.writeNumberField("token", run.fencingToken());
         out.writeBooleanField("manual", run.manual());
         out.writeNumberField("attempt", run.attempt());
-        out.writeStringField(
-                "message", message.length() <= MESSAGE_CHARS_MAX ? message : message.substring(0, MESSAGE_CHARS_MAX));
+        out.writeStringField("message", whole ? message : message.substring(0, MESSAGE_CHARS_MAX));
+        stored.writeFieldsExcept(RUN_FIELDS, out);
         out.writeEndObject();
     }
 
@@ -80,7 +122,7 @@ final class JobJson {
                 readOptionalRun(root.get("running")),
                 history,
                 new JobState.Control(
-                        constantOf(root.get("mode"), JobState.Mode.ACTIVE),
+                        constantOf(root.get("mode"), Mode.ACTIVE, Mode.UNKNOWN),
                         root.get("runRequested").asBoolean(false),
                         root.get("cancelRequested").asBoolean(false),
                         history.isEmpty() ? 0 : root.get("retry").asLong(0)),
@@ -102,7 +144,7 @@ final class JobJson {
                 Instant.ofEpochMilli(run.get("due").asLong(0)),
                 Instant.ofEpochMilli(run.get("started").asLong(0)),
                 Instant.ofEpochMilli(run.get("ended").asLong(0)),
-                constantOf(run.get("outcome"), JobOutcome.RUNNING),
+                constantOf(run.get("outcome"), JobOutcome.RUNNING, JobOutcome.UNKNOWN),
                 run.get("instance").asText(),
                 run.get("token").asLong(0),
                 run.get("message").asText(),
@@ -110,13 +152,11 @@ final class JobJson {
                 run.get("attempt").asInt(1));
     }
 
-    private static <E extends Enum<E>> E constantOf(JsonValue value, E fallback) throws IOException {
-        Class<E> type = fallback.getDeclaringClass();
-        String name = value.asText();
+    private static <E extends Enum<E>> E constantOf(JsonValue value, E missing, E unknown) throws IOException {
         try {
-            return value.isNull() ? fallback : Enum.valueOf(type, name);
+            return value.isNull() ? missing : Enum.valueOf(missing.getDeclaringClass(), value.asText());
         } catch (IllegalArgumentException e) {
-            throw new IOException("unknown " + type.getSimpleName() + " " + name, e);
+            return unknown;
         }
     }
 }

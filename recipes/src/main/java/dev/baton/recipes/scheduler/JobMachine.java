@@ -276,11 +276,15 @@ final class JobMachine {
 
     /** Returns whether this instance may start scheduled runs. */
     private boolean isScheduling(JobState state) {
-        return !delayed && state.control().mode() != Mode.PAUSED;
+        return !delayed && !state.isPaused();
+    }
+
+    private static boolean allowsManualRuns(JobState state) {
+        return state.control().mode() != Mode.UNKNOWN;
     }
 
     private boolean mustRestartSchedule(JobState state) {
-        if (delayed) {
+        if (delayed || state.control().mode() == Mode.UNKNOWN) {
             return false;
         }
         if (!hasOwnSchedule(state)) {
@@ -368,7 +372,7 @@ final class JobMachine {
 
     private boolean needsAttention(JobState state, long nowMillis) {
         return state.running() != null
-                || state.control().runRequested()
+                || (state.control().runRequested() && allowsManualRuns(state))
                 || mustRestartSchedule(state)
                 || (isScheduling(state) && hasOwnSchedule(state) && isInFuture(state, nowMillis));
     }
@@ -389,7 +393,7 @@ final class JobMachine {
         long retry = state.control().retryMillis();
         boolean allowed = retry != 0
                 && hasOwnSchedule(state)
-                && (isScheduling(state) || state.history().get(0).manual())
+                && (isScheduling(state) || (state.history().get(0).manual() && allowsManualRuns(state)))
                 && !isRetryTooLate(state, nowMillis);
         return allowed ? retry + yieldMillis(state) - nowMillis : Long.MAX_VALUE;
     }
@@ -466,7 +470,7 @@ final class JobMachine {
             finish();
         } else if (mustRestartSchedule(state)) {
             restartSchedule(state, nowMillis);
-        } else if (state.control().runRequested()) {
+        } else if (state.control().runRequested() && allowsManualRuns(state)) {
             begin(state, newRun(nowMillis, /* manual= */ true, 1, nowMillis));
         } else if (isScheduling(state) && hasOwnSchedule(state) && mustRewind(state, nowMillis)) {
             rewind(state, nowMillis);

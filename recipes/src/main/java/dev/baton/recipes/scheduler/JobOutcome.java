@@ -11,5 +11,7 @@ public enum JobOutcome {
     /** The instance crashed or lost the job's lock during the run. Some or all of the work may have been done. */
     ABANDONED,
     /** {@link MisfirePolicy#SKIP} skipped this scheduled time, and all earlier ones since the previous run. */
-    MISSED
+    MISSED,
+    /** A later release has recorded an outcome that this one does not know. */
+    UNKNOWN
 }

@@ -39,4 +39,9 @@ public record JobRun(
     boolean isSameRunAs(JobRun other) {
         return due.equals(other.due) && manual == other.manual;
     }
+
+    /** Returns whether both are the same attempt, regardless of its outcome. */
+    boolean isSameAttemptAs(JobRun other) {
+        return isSameRunAs(other) && fencingToken == other.fencingToken;
+    }
 }

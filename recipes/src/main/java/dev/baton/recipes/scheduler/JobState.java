@@ -38,7 +38,12 @@ record JobState(
          * current time. An operator's tool cannot do that itself, because only a lock holder checks its clock against
          * the server's.
          */
-        STARTING
+        STARTING,
+        /**
+         * A later release has set a mode that this one does not know. It counts as a pause, but also holds back manual
+         * runs and changes of the schedule, because it may forbid them. A pause or a resume replaces it.
+         */
+        UNKNOWN
     }
 
     /**
@@ -111,6 +116,10 @@ record JobState(
         return with(new Control(control.mode(), true, control.cancelRequested(), control.retryMillis()));
     }
 
+    boolean isPaused() {
+        return control.mode() == Mode.PAUSED || control.mode() == Mode.UNKNOWN;
+    }
+
     /** Returns the run that is in progress or waiting for a retry, or null. */
     @Nullable
     JobRun unfinished() {
@@ -119,10 +128,7 @@ record JobState(
 
     /** Returns whether the history has the given attempt, with the same outcome. */
     boolean hasOutcomeOf(JobRun run) {
-        return history.stream()
-                .anyMatch(other -> other.isSameRunAs(run)
-                        && other.fencingToken() == run.fencingToken()
-                        && other.outcome() == run.outcome());
+        return history.stream().anyMatch(other -> other.isSameAttemptAs(run) && other.outcome() == run.outcome());
     }
 
     /** Returns a copy in which the given run is cancelled, whichever attempt it has reached, unless it is over. */
@@ -160,7 +166,7 @@ record JobState(
         return new JobStatus(
                 path,
                 plan.schedule(),
-                control.mode() == Mode.PAUSED,
+                isPaused(),
                 control.runRequested(),
                 instant(progress.createdMillis()),
                 instant(next),
@@ -173,7 +179,7 @@ record JobState(
     private long dueSinceMillis(long nextMillis) {
         return switch (control.mode()) {
             case ACTIVE -> progress.unmetMillis() != 0 ? progress.unmetMillis() : nextMillis;
-            case PAUSED -> 0;
+            case PAUSED, UNKNOWN -> 0;
             // A job that was resumed during a run gets its next scheduled time only after that run, so count it as due
             // since the run started. Otherwise a hung run would never make the job overdue.
             case STARTING -> running == null ? 0 : running.started().toEpochMilli();

@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param path the path of the job, which ends in its name
  * @param schedule a description of the schedule in effect; empty until an instance has recorded it
- * @param paused whether scheduled runs are paused
+ * @param paused whether scheduled runs are paused, or a later release has set a mode that this one does not know
  * @param runRequested whether a manual run is waiting to start
  * @param created when an instance first scheduled the job; empty until that has been recorded
  * @param nextRun the next scheduled time, which can be in the past if no instance has picked it up yet. Empty if the

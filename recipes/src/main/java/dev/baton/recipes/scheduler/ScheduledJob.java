@@ -79,6 +79,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
     private int version;
     private boolean exists;
     private JobState lastRead = JobState.NEW;
+    private byte[] lastReadJson = {};
     private @Nullable LockHandle lock;
     private Timer timer = Timer.NONE;
     private Timer initialDelay = Timer.NONE;
@@ -429,6 +430,11 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
             version = snapshot.version();
             exists = snapshot.exists();
             lastRead = read == null ? JobState.NEW : read;
+            lastReadJson = snapshot.bytes();
+            if (lastRead.control().mode() == JobState.Mode.UNKNOWN) {
+                failures.warn("a later release has set a job's mode, so the job does not run on this instance;"
+                        + " upgrade the instance, or resume the job");
+            }
             if (readRefused) {
                 // refresh the observed state: the server sent no watch events while the znode was unreadable
                 observed = read;
@@ -495,7 +501,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
                 return;
             }
             JobState before = lastRead;
-            byte[] json = JobJson.write(next);
+            byte[] json = JobJson.write(next, lastReadJson);
             Transaction change = exists
                     ? client.transaction().setData(state, json, version)
                     : client.transaction().create(state, json);

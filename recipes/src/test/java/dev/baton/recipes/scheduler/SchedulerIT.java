@@ -204,7 +204,7 @@ class SchedulerIT extends RecipeSuite {
         CapturedLog log = closing(new CapturedLog(ScheduledJob.class));
         BatonClient client = client(kind);
         long future = Instant.now().plus(Duration.ofHours(8)).toEpochMilli();
-        byte[] state = JobJson.write(JobState.NEW.withMode(JobState.Mode.ACTIVE).withCursor(future));
+        byte[] state = JobJson.write(JobState.NEW.withMode(JobState.Mode.ACTIVE).withCursor(future), new byte[0]);
         get(client.createAsync(path + "/job/state", state, CreateOptions.DEFAULT.withParents()));
         CompletableFuture<Instant> due = new CompletableFuture<>();
 

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,6 +19,9 @@ import java.util.TreeMap;
  * not possible throws an {@link IOException} that names the field.
  */
 public final class JsonValue {
+    /** The JSON null, which has no fields and no elements. */
+    public static final JsonValue NULL = new JsonValue("", JsonToken.VALUE_NULL, "null");
+
     /** Jackson's own limit, which it enforces only since version 2.15. */
     private static final int DEPTH_MAX = 1_000;
 
@@ -93,6 +97,10 @@ public final class JsonValue {
 
     public boolean isNumber() {
         return type.isNumeric();
+    }
+
+    public boolean isString() {
+        return type == JsonToken.VALUE_STRING;
     }
 
     /** Returns whether this is a string, a number or a boolean. */
@@ -180,10 +188,7 @@ public final class JsonValue {
         switch (type) {
             case START_OBJECT -> {
                 out.writeStartObject();
-                for (var field : fields.entrySet()) {
-                    out.writeFieldName(field.getKey());
-                    field.getValue().writeTo(out);
-                }
+                writeFieldsExcept(Set.of(), out);
                 out.writeEndObject();
             }
             case START_ARRAY -> {
@@ -195,6 +200,16 @@ public final class JsonValue {
             }
             case VALUE_STRING -> out.writeString(text);
             default -> out.writeRawValue(text);
+        }
+    }
+
+    /** Copies all other fields into the object that is being written, so that those of a later release survive. */
+    public void writeFieldsExcept(Set<String> known, JsonGenerator out) throws IOException {
+        for (var field : fields.entrySet()) {
+            if (!known.contains(field.getKey())) {
+                out.writeFieldName(field.getKey());
+                field.getValue().writeTo(out);
+            }
         }
     }
 }
