@@ -137,7 +137,7 @@ final class PartitionAssignmentLeader implements LeaderListener {
         if (after.equals(read)) {
             return CompletableFuture.completedFuture(null);
         }
-        byte[] json = AssignmentJson.write(after);
+        byte[] json = AssignmentJson.write(after, read == null ? new byte[0] : snapshot.bytes());
         Transaction change = snapshot.exists()
                 ? client.transaction().setData(path, json, snapshot.version())
                 : client.transaction().create(path, json);

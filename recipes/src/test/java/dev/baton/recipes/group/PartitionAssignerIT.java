@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
 import dev.baton.recipes.RecipeSuite;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
@@ -215,5 +216,24 @@ class PartitionAssignerIT extends RecipeSuite {
         link.heal();
         await("a is back").atMost(LIMIT).until(() -> board.counts().equals(Map.of("a", 3, "b", 3)));
         assertThat(board.wrong).isEmpty();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(slow = true, calm = true)
+    void theFieldsOfALaterReleaseSurviveARebalance(BackEnd kind) {
+        String fields = "\"epoch\":7,\"weights\":{\"a\":2}";
+        String node = path + "/assignment";
+        observer(kind)
+                .create(
+                        node,
+                        bytes("{\"p5\":\"a\",\"removed\":\"a\"," + fields + "}"),
+                        CreateOptions.DEFAULT.withParents());
+        Board board = new Board();
+
+        PartitionAssigner member = closing(join(client(kind), new Worker(board, "a")));
+
+        await("all are a's").atMost(LIMIT).until(() -> board.counts().equals(Map.of("a", 6)));
+        assertThat(member.assignment()).hasSize(6);
+        assertThat(observer(kind).getData(node).text()).contains(fields).doesNotContain("removed");
     }
 }
