@@ -8,28 +8,34 @@ import java.nio.charset.StandardCharsets;
  * An unfinished attempt on an unclaimed item means that its consumer crashed.
  *
  * @param count the number of attempts, excluding those in which the item was released
- * @param unfinished whether the latest attempt has no recorded outcome
+ * @param state a word that says whether the latest attempt has a recorded outcome
+ * @param extension what a later release has appended to that word, from a comma up to the next space; usually empty
  * @param error the last error, or an empty string
  */
-record Attempts(int count, boolean unfinished, String error) {
-    static final Attempts NONE = new Attempts(0, false, "");
+record Attempts(int count, String state, String extension, String error) {
     static final int ERROR_BYTES_MAX = 1_024;
 
     private static final int BRIEF_ERROR_BYTES_MAX = 200;
     private static final String UNFINISHED = "unfinished";
     private static final String FINISHED = "finished";
 
+    static final Attempts NONE = new Attempts(0, FINISHED, "", "");
+
+    boolean unfinished() {
+        return state.equals(UNFINISHED);
+    }
+
     Attempts begin() {
-        return new Attempts(count == Integer.MAX_VALUE ? count : count + 1, true, error);
+        return new Attempts(count == Integer.MAX_VALUE ? count : count + 1, UNFINISHED, extension, error);
     }
 
     Attempts failed(String newError) {
-        return new Attempts(count, false, newError);
+        return new Attempts(count, FINISHED, extension, newError);
     }
 
     /** Returns these attempts with only the beginning of the error. */
     Attempts brief() {
-        return new Attempts(count, unfinished, ErrorText.truncate(error, BRIEF_ERROR_BYTES_MAX));
+        return new Attempts(count, state, extension, ErrorText.truncate(error, BRIEF_ERROR_BYTES_MAX));
     }
 
     /** Returns whether an unclaimed item must become a dead letter. */
@@ -39,23 +45,25 @@ record Attempts(int count, boolean unfinished, String error) {
 
     /** Returns the error to record in the dead letter of an item that has exhausted its attempts. */
     String lastError() {
-        return unfinished
+        return unfinished()
                 ? "the consumer crashed or lost its session during attempt " + count
                         + (error.isEmpty() ? "" : "; an earlier attempt failed with " + error)
                 : error;
     }
 
     byte[] encode() {
-        return (count + " " + (unfinished ? UNFINISHED : FINISHED) + " " + error).getBytes(StandardCharsets.UTF_8);
+        return (count + " " + state + extension + " " + error).getBytes(StandardCharsets.UTF_8);
     }
 
     /** Decodes a history. Returns {@link #NONE} for corrupt data, so that the item is still delivered. */
     static Attempts decode(String text) {
         String[] fields = text.split(" ", 3);
+        if (fields.length < 3) {
+            return NONE;
+        }
+        String state = fields[1].split(",", 2)[0];
         try {
-            return fields.length < 3
-                    ? NONE
-                    : new Attempts(Integer.parseInt(fields[0]), fields[1].equals(UNFINISHED), fields[2]);
+            return new Attempts(Integer.parseInt(fields[0]), state, fields[1].substring(state.length()), fields[2]);
         } catch (NumberFormatException e) {
             return NONE;
         }

@@ -59,17 +59,18 @@ final class DeadLetterStore<T> {
      * The name of a dead letter. It includes the size, so that a listing is enough to enforce the limits.
      *
      * @param token the token of the last claim, which sorts dead letters and tells those with the same item name apart
+     * @param text the whole name, to which a later release may append a hyphen and more
      */
-    private record Name(String item, long token, int bytes) {
+    private record Name(String item, long token, int bytes, String text) {
+        Name(String item, long token, int bytes) {
+            this(item, token, bytes, new ItemNote(item, token, bytes).name());
+        }
+
         static @Nullable Name parse(String name) {
             ItemNote fields = ItemNote.parse(name);
             return fields == null || !name.startsWith(QueueLayout.PREFIX)
                     ? null
-                    : new Name(fields.item(), fields.incarnation(), (int) fields.dueMillis());
-        }
-
-        String text() {
-            return new ItemNote(item, token, bytes).name();
+                    : new Name(fields.item(), fields.incarnation(), (int) fields.dueMillis(), name);
         }
     }
 
@@ -235,9 +236,14 @@ final class DeadLetterStore<T> {
             for (Letter<T> letter : letters) {
                 count = count.thenCompose(done -> change.apply(letter)
                         .thenApply(changed -> done + 1)
-                        .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof NoNodeException
-                                ? CompletableFuture.completedFuture(done)
-                                : CompletableFuture.failedFuture(error)));
+                        .exceptionally(error -> {
+                            if (id == null && CallbackFuture.unwrapped(error) instanceof MalformedValueException e) {
+                                warnings.warn("skipping " + e.getMessage()); // it must not block the others
+                            } else {
+                                Failures.ignoring(NoNodeException.class, error);
+                            }
+                            return done;
+                        }));
             }
             return count;
         });
@@ -298,9 +304,21 @@ final class DeadLetterStore<T> {
                     .thenCompose(node -> writer.restore(
                             view,
                             view.transaction().delete(pathOf(name)),
-                            new QueueWriter.Entry(
-                                    prefix, Content.decode(node.data()).item()),
+                            new QueueWriter.Entry(prefix, validItem(Content.decode(node.data()))),
                             CreateMode.PERSISTENT_SEQUENTIAL));
+        }
+
+        /** Returns the item's data, unless a requeue would destroy the dead letter for an item that nobody can read. */
+        private byte[] validItem(Content content) {
+            try {
+                ItemCodec.decode(content.item());
+                return content.item();
+            } catch (IOException e) {
+                throw new MalformedValueException(
+                        Failures.context("requeue", pathOf(name), client),
+                        "the dead letter is corrupt or from a later release; requeue it with that release, or purge it",
+                        e);
+            }
         }
 
         @Override

@@ -8,12 +8,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
  * Encodes items as Curator's {@code ItemSerializer} does: a version, then for each item a type byte, the length and the
  * bytes, then an end byte. A znode usually has one item. Curator stops reading at the end byte, so a trace context can
- * follow it.
+ * follow it. A later release may append a zero byte and further data.
  */
 final class ItemCodec {
     private static final int VERSION = 0x0001_0001;
@@ -22,22 +23,36 @@ final class ItemCodec {
 
     static final int TRACE_BYTES_MAX = 512;
 
-    /** The values stored in a znode, and its trace context or an empty string. */
-    record Content(List<byte[]> values, String traceContext) {}
+    /** The values stored in a znode, and everything after its end byte. */
+    @SuppressWarnings("ArrayRecordComponent") // contents are never compared
+    record Content(List<byte[]> values, byte[] trailer) {
+        /** Returns the trace context, or an empty string. */
+        String traceContext() {
+            int end = 0;
+            while (end < trailer.length && trailer[end] != 0) {
+                end++;
+            }
+            return end > TRACE_BYTES_MAX ? "" : new String(trailer, 0, end, StandardCharsets.UTF_8);
+        }
+    }
 
     private ItemCodec() {}
 
     /** Encodes an item. A trace context that is too long is omitted, because a truncated one would be useless. */
     static byte[] encode(byte[] item, String traceContext) {
         byte[] trace = traceContext.getBytes(StandardCharsets.UTF_8);
-        int traceLength = trace.length > TRACE_BYTES_MAX ? 0 : trace.length;
-        return ByteBuffer.allocate(Integer.BYTES + 1 + Integer.BYTES + item.length + 1 + traceLength)
+        return encode(item, trace.length > TRACE_BYTES_MAX ? new byte[0] : trace);
+    }
+
+    /** Encodes an item with the {@linkplain Content#trailer() trailer} of the one that it replaces. */
+    static byte[] encode(byte[] item, byte[] trailer) {
+        return ByteBuffer.allocate(Integer.BYTES + 1 + Integer.BYTES + item.length + 1 + trailer.length)
                 .putInt(VERSION)
                 .put(ITEM)
                 .putInt(item.length)
                 .put(item)
                 .put(END)
-                .put(trace, 0, traceLength)
+                .put(trailer)
                 .array();
     }
 
@@ -77,7 +92,6 @@ final class ItemCodec {
         if (items.isEmpty()) {
             throw new IOException("the item has no value");
         }
-        int traceLength = in.remaining() > TRACE_BYTES_MAX ? 0 : in.remaining();
-        return new Content(items, new String(data, in.position(), traceLength, StandardCharsets.UTF_8));
+        return new Content(items, Arrays.copyOfRange(data, in.position(), data.length));
     }
 }

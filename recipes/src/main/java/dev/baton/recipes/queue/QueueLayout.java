@@ -235,11 +235,11 @@ final class QueueLayout {
 
     /**
      * Returns the parent path of the queue's claims, as recorded in the queue's state znode. The path is adjusted if
-     * the client that recorded it had a different chroot.
+     * the client that recorded it had a different chroot. A later release may add lines.
      */
     private static String claimPathOf(String queue, String description) {
         String[] paths = description.split("\n", -1);
-        if (paths.length == 2 && ZnodePath.defectOf(paths[1]) == null) {
+        if (paths.length >= 2 && ZnodePath.defectOf(paths[1]) == null) {
             if (queue.endsWith(paths[0])) {
                 return queue.substring(0, queue.length() - paths[0].length()) + paths[1];
             }

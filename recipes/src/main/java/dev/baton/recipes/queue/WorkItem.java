@@ -320,7 +320,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         }
         QueueWriter.Entry next = new QueueWriter.Entry(
                 QueueLayout.PREFIX + QueueOrder.nameOfDueTime(notBefore.toEpochMilli()),
-                ItemCodec.encode(codec.encode(newValue), content.traceContext()));
+                ItemCodec.encode(codec.encode(newValue), content.trailer()));
         return writer.isReadable(next) ? settle(() -> delivery.postpone(next)) : writer.tooLarge(next);
     }
 

@@ -388,6 +388,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      *
      * @param id the dead letter's {@link DeadLetter#id()}
      * @return false if there is no such dead letter
+     * @throws dev.baton.recipes.node.MalformedValueException if the dead letter has an unknown format; it is kept
      */
     public boolean requeueDeadLetter(String id) {
         return context.awaitWrite("requeueDeadLetter", path, () -> requeueDeadLetterAsync(id));
@@ -402,7 +403,7 @@ public final class WorkQueue<T> implements AutoCloseable {
 
     /**
      * Requeues all dead letters one by one, like {@link #requeueDeadLetter}. If one fails, those before it remain
-     * requeued, and another call requeues the rest.
+     * requeued, and another call requeues the rest. Those with an unknown format are logged and kept.
      *
      * @return the number of requeued items
      */
