@@ -6,6 +6,7 @@ import dev.baton.recipes.internal.json.Json;
 import dev.baton.recipes.internal.json.JsonValue;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * {@code baton}. Unknown fields are skipped.
  */
 final class InstanceJson {
+    private static final Set<String> FIELDS = Set.of(
+            "name id address port sslPort payload registrationTimeUTC serviceType uriSpec enabled baton".split(" "));
+    private static final Set<String> BATON_FIELDS = Set.of("state", "zone", "weight", "switchedOff");
+
     private InstanceJson() {}
 
     /**
@@ -64,6 +69,11 @@ final class InstanceJson {
     }
 
     static byte[] write(Entry entry) {
+        return write(entry, JsonValue.NULL);
+    }
+
+    /** Writes an entry together with the unknown fields of the JSON that it replaces. */
+    static byte[] write(Entry entry, JsonValue stored) {
         ServiceInstance instance = entry.instance();
         return Json.object(out -> {
             out.writeStringField("name", instance.name());
@@ -83,7 +93,9 @@ final class InstanceJson {
             if (entry.disabled()) {
                 out.writeBooleanField("switchedOff", true);
             }
+            stored.get("baton").writeFieldsExcept(BATON_FIELDS, out);
             out.writeEndObject();
+            stored.writeFieldsExcept(FIELDS, out);
         });
     }
 
@@ -170,8 +182,10 @@ final class InstanceJson {
     private static InstanceState state(String name) {
         return switch (name) {
             case "STARTING" -> InstanceState.STARTING;
-            case "DRAINING" -> InstanceState.DRAINING;
-            default -> InstanceState.UP;
+            case "UP", "" -> InstanceState.UP;
+            // An unknown state is the owner's too, and must not look like an operator's override, which survives
+            // restarts.
+            default -> InstanceState.DRAINING;
         };
     }
 

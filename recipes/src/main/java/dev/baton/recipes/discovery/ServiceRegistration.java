@@ -10,6 +10,7 @@ import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.HealthCheck;
+import dev.baton.recipes.internal.json.JsonValue;
 import dev.baton.recipes.internal.node.EphemeralNode;
 import dev.baton.recipes.internal.node.MaintainedNode;
 import dev.baton.recipes.internal.node.Waits;
@@ -60,6 +61,7 @@ public final class ServiceRegistration implements AutoCloseable {
     // caller's thread and must be visible when the call returns.
     private InstanceJson.Entry entry;
     private int edits;
+    private JsonValue lastEdit = JsonValue.NULL;
 
     private volatile boolean closed;
 
@@ -177,6 +179,11 @@ public final class ServiceRegistration implements AutoCloseable {
         }
     }
 
+    /** Keeps the fields that an operator's tool of a later release has added. */
+    private synchronized byte[] toJson(InstanceJson.Entry next) {
+        return InstanceJson.write(next, lastEdit);
+    }
+
     private synchronized InstanceJson.Entry entry() {
         return entry;
     }
@@ -187,7 +194,7 @@ public final class ServiceRegistration implements AutoCloseable {
             return null;
         }
         InstanceJson.Entry next = checked(after);
-        byte[] json = InstanceJson.write(next);
+        byte[] json = toJson(next);
         entry = next;
         int editsBefore = edits;
         // Queue while holding the monitor, so that updates reach the znode in order.
@@ -199,7 +206,7 @@ public final class ServiceRegistration implements AutoCloseable {
      * returns the current merged data instead of the update's own data, which would undo the edit.
      */
     private synchronized byte[] unlessEdited(byte[] json, int editsBefore) {
-        return edits == editsBefore ? json : InstanceJson.write(entry);
+        return edits == editsBefore ? json : toJson(entry);
     }
 
     /** Derives the state from the health check, if there is one and the instance is not draining. */
@@ -272,7 +279,7 @@ public final class ServiceRegistration implements AutoCloseable {
 
     /** Rolls back an update that the server has rejected, unless there is a newer update. */
     private synchronized void restore(byte[] refused, byte[] kept) {
-        if (Arrays.equals(InstanceJson.write(entry), refused)) {
+        if (Arrays.equals(toJson(entry), refused)) {
             try {
                 entry = InstanceJson.readEntry(kept);
             } catch (IOException e) {
@@ -300,7 +307,8 @@ public final class ServiceRegistration implements AutoCloseable {
                         own == null
                                 ? new InstanceJson.Entry(entry.instance(), edited.disabled())
                                 : entry.edited(InstanceJson.readEntry(own), edited));
-                byte[] json = next.equals(edited) ? found : InstanceJson.write(next);
+                lastEdit = own == null ? lastEdit : JsonValue.parseObject(found);
+                byte[] json = next.equals(edited) ? found : toJson(next);
                 entry = next;
                 edits++;
                 agreed.accept(json);
@@ -313,7 +321,7 @@ public final class ServiceRegistration implements AutoCloseable {
             LOG.debug("the znode does not contain an instance path={}", path, e);
         }
         LOG.warn("another client overwrote the data of this instance, restoring it path={}", path);
-        return InstanceJson.write(entry);
+        return toJson(entry);
     }
 
     /**
@@ -411,7 +419,7 @@ public final class ServiceRegistration implements AutoCloseable {
         }
         InstanceJson.Entry last = entry();
         ServiceInstance draining = last.instance().withState(InstanceState.DRAINING);
-        return node.closeAsync(InstanceJson.write(new InstanceJson.Entry(draining, last.disabled())));
+        return node.closeAsync(toJson(new InstanceJson.Entry(draining, last.disabled())));
     }
 
     /** Deregisters the instance like {@link #closeAsync()}, without waiting for the znode to be deleted. */
