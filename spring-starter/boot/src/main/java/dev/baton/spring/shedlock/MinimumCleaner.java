@@ -10,7 +10,6 @@ import dev.baton.client.error.NotEmptyException;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +63,8 @@ final class MinimumCleaner {
 
     /** Returns the server time at which a {@code lockAtLeastFor} znode expires. */
     static long endOf(NodeData minimum) {
-        return minimum.stat().mtime() + Long.parseLong(new String(minimum.data(), StandardCharsets.US_ASCII));
+        String millis = minimum.text().split(" ", 2)[0]; // a later release may append a space and more
+        return minimum.stat().mtime() + Long.parseLong(millis);
     }
 
     /** Starts the periodic passes if they are not running yet. They stop when the client is closed. */

@@ -64,6 +64,17 @@ class MinimumCleanerTest {
     }
 
     @Test
+    void aMinimumAppliesDespiteTheExtensionOfALaterRelease() {
+        CreateOptions withParents = CreateOptions.DEFAULT.withParents();
+        client.create(root + "/over#minimum", "0 by=new".getBytes(StandardCharsets.US_ASCII), withParents);
+        client.create(root + "/running#minimum", "86400000 by=new".getBytes(StandardCharsets.US_ASCII), withParents);
+        BatonLockProvider provider = new BatonLockProvider(client, root);
+
+        assertThat(provider.lock(task("over", Duration.ZERO))).isPresent();
+        assertThat(provider.lock(task("running", Duration.ZERO))).isEmpty();
+    }
+
+    @Test
     void aMinimumThatCannotBeDeletedDoesNotKeepTheOthers() {
         write("over", 0);
         write("with-child", 0);
