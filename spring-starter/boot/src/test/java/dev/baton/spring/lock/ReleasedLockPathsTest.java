@@ -9,6 +9,8 @@ import dev.baton.client.CreateOptions;
 import dev.baton.recipes.lock.LockInspector;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.lock.LockKeysTest.Color;
+import dev.baton.spring.lock.LockKeysTest.Id;
 import dev.baton.spring.shedlock.BatonLockProvider;
 import dev.baton.testing.BatonTest;
 import java.io.IOException;
@@ -81,17 +83,6 @@ class ReleasedLockPathsTest {
             entry("record", new Id(7)),
             entry("list", List.of("eu", 7, List.of(Color.RED, "a,b"))),
             entry("array", new long[] {2, 1}));
-
-    enum Color {
-        RED {
-            @Override
-            public String toString() {
-                return "rouge";
-            }
-        }
-    }
-
-    record Id(long value) {}
 
     @ImportAutoConfiguration({BatonAutoConfiguration.class, BatonLockAutoConfiguration.class})
     @Import(Service.class)
