@@ -482,9 +482,7 @@ class ReleaseIT {
     @Test
     void theExtendedTierFailsInCiIfTheCloneLacksTheReleasedCommit() throws Exception {
         Path shallow = folder.resolve("shallow");
-        workspace
-                .run(shallow, "git init -q && cp -a ../release/source/.ci .")
-                .success();
+        workspace.run(shallow, "git init -q && cp -a ../release/source/.ci .").success();
         Files.writeString(shallow.resolve("pom.xml"), "<baton.released.commit>1234abcd</baton.released.commit>");
 
         assertThat(workspace.run(shallow, "CI=true .ci/build-released").failure())

@@ -12,6 +12,7 @@ const OUTCOMES = {
   FAILED: ['Failed', 'error'],
   ABANDONED: ['Abandoned', 'error'],
   MISSED: ['Missed', 'warning'],
+  UNKNOWN: ['Unknown', 'warning'],
 };
 
 /** A job that is due needs a moment to start. */
