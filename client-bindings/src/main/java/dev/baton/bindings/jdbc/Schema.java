@@ -170,11 +170,7 @@ record Schema(Table table, List<String> suffixes, List<Step> steps) {
     /** Runs a script, and gives up soon if it has to wait for a table, because writers queue up behind it. */
     private void run(Connection connection, String script) throws SQLException {
         switch (Dialect.of(connection)) {
-            case POSTGRESQL -> {
-                table.execute(connection, "SET LOCAL lock_timeout = '500ms'");
-                table.execute(connection, "SET LOCAL statement_timeout = '5s'"); // building an index blocks writers
-                runStatements(connection, script);
-            }
+            case POSTGRESQL -> runOnPostgres(connection, script);
             case MYSQL -> {
                 long seconds = table.query(connection, "SELECT @@lock_wait_timeout", row -> row.getLong(1))
                         .get(0);
@@ -190,6 +186,23 @@ record Schema(Table table, List<String> suffixes, List<Step> steps) {
                         script,
                         "DROP TABLE " + mutex);
             }
+        }
+    }
+
+    private void runOnPostgres(Connection connection, String script) throws SQLException {
+        Savepoint before = connection.setSavepoint();
+        try {
+            table.execute(connection, "SET LOCAL lock_timeout = '500ms'");
+            table.execute(connection, "SET LOCAL statement_timeout = '5s'"); // building an index blocks writers
+            runStatements(connection, script);
+        } catch (SQLException e) {
+            // HikariCP may have set the schema in this transaction. After a full rollback, the next attempt would
+            // create the tables elsewhere.
+            if (!connection.isClosed()) {
+                connection.rollback(before);
+                connection.commit();
+            }
+            throw e;
         }
     }
 

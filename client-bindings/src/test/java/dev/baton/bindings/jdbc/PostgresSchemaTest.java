@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.baton.testing.harness.DatabaseServer;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.postgresql.ds.PGSimpleDataSource;
 
 @Tag("extended")
 class PostgresSchemaTest extends ServerSchemaSuite {
@@ -20,6 +23,26 @@ class PostgresSchemaTest extends ServerSchemaSuite {
     @Override
     String waitingSessions() {
         return "SELECT pid FROM pg_locks WHERE NOT granted";
+    }
+
+    /** Without auto-commit, HikariCP sets the schema of a new connection in a transaction that it leaves open. */
+    @Test
+    void instancesThatStartTogetherKeepTheSchemaThatTheirPoolHasSet() throws Exception {
+        database.execute("CREATE SCHEMA billing");
+        PGSimpleDataSource pool = new PGSimpleDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = database.connect();
+                connection.setAutoCommit(false);
+                connection.setSchema("billing");
+                return connection;
+            }
+        };
+
+        together(() -> JdbcFence.DEFAULT.createTable(pool));
+
+        assertThat(database.rows("SELECT schemaname FROM pg_tables WHERE tablename = 'baton_fence'"))
+                .containsExactly("billing");
     }
 
     /** By default, psql goes on after an error. Here, the user may not create the table of the tasks. */

@@ -338,11 +338,11 @@ abstract class SchemaSuite {
         assertThat(database.rows("SELECT task_key FROM baton_outbox_tasks")).containsExactly("key");
     }
 
-    private interface Start {
+    interface Start {
         void run() throws SQLException;
     }
 
-    private void together(Start start) throws Exception {
+    void together(Start start) throws Exception {
         CyclicBarrier barrier = new CyclicBarrier(8);
         Callable<Void> instance = () -> {
             barrier.await();
