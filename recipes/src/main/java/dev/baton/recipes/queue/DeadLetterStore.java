@@ -47,6 +47,7 @@ final class DeadLetterStore<T> {
     static final long BYTES_MAX = 64L << 20;
 
     private static final SafeLogger LOG = SafeLogger.of(WorkQueue.class);
+    private static final String UNKNOWN_FORMAT = "the dead letter is corrupt or from a later release";
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
 
     // The transaction that dead-letters an item has five operations, each with a header and a name, and one ACL.
@@ -90,7 +91,7 @@ final class DeadLetterStore<T> {
             ByteBuffer in = ByteBuffer.wrap(data);
             int length = data.length < HEADER_BYTES ? -1 : in.getInt(Integer.BYTES);
             if (length < 0 || length > data.length - HEADER_BYTES) {
-                return new Content(0, "the dead letter is corrupt", data);
+                return new Content(0, UNKNOWN_FORMAT, data);
             }
             return new Content(
                     in.getInt(0),
@@ -214,7 +215,7 @@ final class DeadLetterStore<T> {
         try {
             return ItemCodec.valueOf(ItemCodec.decode(item).values().get(0), codec, decoding);
         } catch (IOException e) {
-            throw Failures.withStackTrace(new MalformedValueException(decoding, "the dead letter is corrupt", e));
+            throw Failures.withStackTrace(new MalformedValueException(decoding, UNKNOWN_FORMAT, e));
         }
     }
 
@@ -228,24 +229,36 @@ final class DeadLetterStore<T> {
         return forEach(view, id, Letter::purge);
     }
 
-    /** Processes the dead letters one by one, counting those that no other client removed first. */
+    /**
+     * Processes the dead letters one by one, counting those that no other client removed first. One in an unknown format
+     * fails the call, but only after the others.
+     */
     private CompletableFuture<Integer> forEach(
             BatonClient view, @Nullable String id, Function<Letter<T>, CompletableFuture<?>> change) {
         return find(view, id).thenCompose(letters -> {
+            List<MalformedValueException> unknown = new ArrayList<>();
             CompletableFuture<Integer> count = CompletableFuture.completedFuture(0);
             for (Letter<T> letter : letters) {
                 count = count.thenCompose(done -> change.apply(letter)
                         .thenApply(changed -> done + 1)
                         .exceptionally(error -> {
-                            if (id == null && CallbackFuture.unwrapped(error) instanceof MalformedValueException e) {
-                                warnings.warn("skipping " + e.getMessage()); // it must not block the others
+                            if (CallbackFuture.unwrapped(error) instanceof MalformedValueException e) {
+                                unknown.add(e);
                             } else {
                                 Failures.ignoring(NoNodeException.class, error);
                             }
                             return done;
                         }));
             }
-            return count;
+            return count.thenApply(done -> {
+                if (!unknown.isEmpty()) {
+                    String problem = "requeued " + done + " and kept " + unknown.size() + ", because " + UNKNOWN_FORMAT;
+                    MalformedValueException first = unknown.get(0);
+                    ErrorContext where = Failures.context("requeue", String.valueOf(first.path()), client);
+                    throw new MalformedValueException(where, problem, first);
+                }
+                return done;
+            });
         });
     }
 
@@ -314,10 +327,7 @@ final class DeadLetterStore<T> {
                 ItemCodec.decode(content.item());
                 return content.item();
             } catch (IOException e) {
-                throw new MalformedValueException(
-                        Failures.context("requeue", pathOf(name), client),
-                        "the dead letter is corrupt or from a later release; requeue it with that release, or purge it",
-                        e);
+                throw new MalformedValueException(Failures.context("requeue", pathOf(name), client), UNKNOWN_FORMAT, e);
             }
         }
 

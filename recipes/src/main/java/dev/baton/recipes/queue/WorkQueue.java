@@ -403,9 +403,11 @@ public final class WorkQueue<T> implements AutoCloseable {
 
     /**
      * Requeues all dead letters one by one, like {@link #requeueDeadLetter}. If one fails, those before it remain
-     * requeued, and another call requeues the rest. Those with an unknown format are logged and kept.
+     * requeued, and another call requeues the rest.
      *
      * @return the number of requeued items
+     * @throws dev.baton.recipes.node.MalformedValueException if some have an unknown format. They are kept, and all
+     *     others have been requeued
      */
     public int requeueDeadLetters() {
         return context.awaitWrite("requeueDeadLetters", path, () -> requeueDeadLettersAsync());

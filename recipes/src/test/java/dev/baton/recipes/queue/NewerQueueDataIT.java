@@ -133,8 +133,8 @@ class NewerQueueDataIT extends RecipeSuite {
 
         assertThatThrownBy(() -> queue.requeueDeadLetter(id))
                 .isInstanceOf(MalformedValueException.class)
-                .hasMessageContainingAll(letter, "purge");
-        assertThat(queue.requeueDeadLetters()).isOne();
+                .hasMessageContainingAll(letter, "later release");
+        assertThatThrownBy(queue::requeueDeadLetters).hasMessageContainingAll(letter, "requeued 1 and kept 1");
 
         assertThat(queue.size()).isOne();
         assertThat(client.getData(letter).text()).isEqualTo("another format");

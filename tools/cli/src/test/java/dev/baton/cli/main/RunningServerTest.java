@@ -154,6 +154,10 @@ class RunningServerTest {
             run(ExitCode.NO_ZNODE, "queues --purge --yes /mailer");
             assertThat(run(0, "queues --requeue --yes --id " + ids.get(1) + " /mailer/mails"))
                     .contains("Requeued 1");
+            String letter = client.getChildren("/mailer/mails-dead").names().get(0);
+            client.setData("/mailer/mails-dead/" + letter, new byte[] {1});
+            run(ExitCode.FAILED, "queues --requeue --yes /mailer/mails");
+            assertThat(err.toString()).contains("kept 1", "later release");
             assertThat(run(0, "queues --purge --yes /mailer/mails")).contains("Deleted 1");
             assertThat(queue.poll().orElseThrow().value()).isEqualTo("two");
 
