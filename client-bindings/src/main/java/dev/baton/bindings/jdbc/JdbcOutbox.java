@@ -160,10 +160,19 @@ public final class JdbcOutbox {
         Schema.ofOutbox(table).create(database);
     }
 
-    /** Throws an {@link OutdatedTableException} if the tables exist and need an upgrade. Changes nothing. */
+    /**
+     * Throws an {@link OutdatedTableException} if the tables exist and need an upgrade. Creates none.
+     *
+     * @param upgrade whether to apply the steps that only add first
+     */
     @InternalApi
-    public void checkVersion() throws SQLException {
-        Table.inTransaction(database, Schema.ofOutbox(table)::check);
+    public void checkVersion(boolean upgrade) throws SQLException {
+        Schema schema = Schema.ofOutbox(table);
+        if (upgrade) {
+            schema.upgrade(database);
+        } else {
+            Table.inTransaction(database, schema::check);
+        }
     }
 
     /**

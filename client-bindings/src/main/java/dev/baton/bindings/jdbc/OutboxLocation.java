@@ -99,9 +99,7 @@ final class OutboxLocation {
                 }
             }
         };
-        String quote = Dialect.of(connection) == Dialect.MYSQL ? "`" : "\"";
-        String name = quote + schema.replace(quote, quote + quote) + quote + "." + table;
-        return new Table(table.kind(), name, table.timeoutSeconds());
+        return table.inSchema(connection, schema);
     }
 
     private static String queryText(Connection connection, Table table, String sql) throws SQLException {

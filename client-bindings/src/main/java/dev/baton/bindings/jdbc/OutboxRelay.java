@@ -59,6 +59,10 @@ public final class OutboxRelay implements AutoCloseable {
 
     private final JdbcOutbox outbox;
     private final FailureLog failures;
+
+    /** Has its own limit, so that an outage of the database does not hide that its tables need an upgrade. */
+    private final FailureLog refusals;
+
     private final Thread thread = new Thread(this::run, "baton-outbox");
     private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
     private final long checkGapNanos;
@@ -70,7 +74,7 @@ public final class OutboxRelay implements AutoCloseable {
     private volatile boolean stopped;
     private volatile Optional<OutboxStatus> status = Optional.empty();
 
-    /** Set if the relay has found tables that need an upgrade, for the thread that starts it. */
+    /** Set if the latest failure came from tables that need an upgrade, for the thread that starts it. */
     private volatile @Nullable OutdatedTableException outdated;
 
     /** Null until the relay has found the table. */
@@ -135,6 +139,7 @@ public final class OutboxRelay implements AutoCloseable {
         this.table = outbox.table;
         this.checkGapNanos = Math.min(CHECK_GAP_NANOS, outbox.pollInterval.toNanos());
         this.failures = new FailureLog(SafeLogger.of(OutboxRelay.class), table.name());
+        this.refusals = new FailureLog(SafeLogger.of(OutboxRelay.class), table.name());
     }
 
     static OutboxRelay start(JdbcOutbox outbox) {
@@ -297,13 +302,17 @@ public final class OutboxRelay implements AutoCloseable {
                     && String.valueOf(failure.getSQLState()).startsWith("42")) {
                 location = null; // this class includes a missing table, which may have moved to another schema
             }
-            if (e instanceof OutdatedTableException failure) {
-                outdated = failure;
-            }
+            // The starter's data source makes the same check, and wraps the exception.
+            OutdatedTableException refusal = e instanceof OutdatedTableException own
+                    ? own
+                    : e.getCause() instanceof OutdatedTableException cause ? cause : null;
+            outdated = refusal;
             if (lookup != null) {
                 lookup.succeeded().complete(false);
             }
-            if (!stopped) { // a later failure only means that the pool is closed
+            if (refusal != null) {
+                refusals.warn("the relay moves no rows, because " + refusal.getMessage());
+            } else if (!stopped) { // a later failure only means that the pool is closed
                 failures.failed("cannot use the outbox's tables; will retry", e);
             }
             return false;

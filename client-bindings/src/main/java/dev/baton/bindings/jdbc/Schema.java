@@ -64,15 +64,37 @@ record Schema(Table table, List<String> suffixes, List<Step> steps) {
         }
     }
 
+    /** Applies the steps that only add to the tables that exist, and fails if they lack another one. */
+    void upgrade(DataSource database) throws SQLException {
+        retryWhileBusy(database, this::applySteps);
+    }
+
     /**
-     * Creates the missing tables, and applies the steps that only add. While other sessions are in the way, it tries
-     * again until the table's timeout has passed.
+     * Upgrades the tables, and creates the missing ones. Looks before it changes anything, because even PostgreSQL's
+     * CREATE INDEX IF NOT EXISTS blocks writers.
      */
     void create(DataSource database) throws SQLException {
+        retryWhileBusy(database, connection -> {
+            String script = script(Dialect.of(connection), "");
+            // Tables further along the search path may be those of another application.
+            Table own = table.inSchema(connection, connection.getSchema());
+            if (!columns(connection, own.name()).isEmpty()) {
+                applySteps(connection);
+            }
+            for (String suffix : suffixes) {
+                if (columns(connection, own + suffix).isEmpty()) {
+                    run(connection, script);
+                }
+            }
+        });
+    }
+
+    /** Runs work in a transaction. While other sessions are in the way, tries again until the table's timeout. */
+    private void retryWhileBusy(DataSource database, Table.Work work) throws SQLException {
         long startNanos = System.nanoTime();
         while (true) {
             try {
-                Table.inTransaction(database, this::addWhatIsMissing);
+                Table.inTransaction(database, work);
                 return;
             } catch (SQLException e) {
                 long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
@@ -97,17 +119,11 @@ record Schema(Table table, List<String> suffixes, List<Step> steps) {
         }
     }
 
-    /** Looks before it changes anything, because even PostgreSQL's CREATE INDEX IF NOT EXISTS blocks writers. */
-    private void addWhatIsMissing(Connection connection) throws SQLException {
+    private void applySteps(Connection connection) throws SQLException {
         Dialect dialect = Dialect.of(connection);
         List<Step> missing = missingSteps(connection);
         if (!missing.stream().allMatch(Step::onlyAdds)) {
             throw new OutdatedTableException(advice(dialect, missing));
-        }
-        for (String suffix : suffixes) {
-            if (columns(connection, suffix).isEmpty()) {
-                run(connection, script(dialect, ""));
-            }
         }
         try {
             for (Step step : missing) {
@@ -122,7 +138,7 @@ record Schema(Table table, List<String> suffixes, List<Step> steps) {
     private List<Step> missingSteps(Connection connection) throws SQLException {
         List<Step> missing = new ArrayList<>();
         for (Step step : steps) {
-            Set<String> columns = columns(connection, step.suffix());
+            Set<String> columns = columns(connection, table + step.suffix());
             if (!columns.isEmpty() && columns.contains(step.column()) != step.onlyAdds()) {
                 missing.add(step);
             }
@@ -131,12 +147,12 @@ record Schema(Table table, List<String> suffixes, List<Step> steps) {
     }
 
     /** Returns the names of a table's columns in lower case, or none if the table does not exist. */
-    private Set<String> columns(Connection connection, String suffix) throws SQLException {
+    private static Set<String> columns(Connection connection, String name) throws SQLException {
         Set<String> names = new HashSet<>();
         Savepoint before = connection.setSavepoint();
         // Not a prepared statement, which PostgreSQL would cache, and reject once the columns have changed.
         try (Statement statement = connection.createStatement();
-                ResultSet none = statement.executeQuery("SELECT * FROM " + table + suffix + " WHERE 1 = 0")) {
+                ResultSet none = statement.executeQuery("SELECT * FROM " + name + " WHERE 1 = 0")) {
             for (int i = 1; i <= none.getMetaData().getColumnCount(); i++) {
                 names.add(none.getMetaData().getColumnName(i).toLowerCase(Locale.ROOT));
             }

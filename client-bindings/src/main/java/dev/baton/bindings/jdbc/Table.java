@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One of Baton's tables, and the JDBC calls with which it is used.
@@ -52,6 +53,15 @@ record Table(String kind, String name, int timeoutSeconds) {
                     + kind + " or shop.baton_" + kind);
         }
         return new Table(kind, newName, timeoutSeconds);
+    }
+
+    /** Qualifies the name with a schema, unless it has one or the schema is null. */
+    Table inSchema(Connection connection, @Nullable String schema) throws SQLException {
+        if (schema == null || name.contains(".")) {
+            return this;
+        }
+        String quote = Dialect.of(connection) == Dialect.MYSQL ? "`" : "\"";
+        return new Table(kind, quote + schema.replace(quote, quote + quote) + quote + "." + name, timeoutSeconds);
     }
 
     Table withTimeoutSeconds(int seconds) {

@@ -1,6 +1,7 @@
 -- Upgrades the outbox from version 1 to version 2: delayed rows become tasks with the same due time.
 -- Stop all instances that use version 1 first. If the script is interrupted, run it again before you start any.
--- If your table has another name, replace baton_outbox throughout. In the name of the index, leave out the schema.
+-- The application needs the same grants on the new table as on the old one.
+-- If your table has another name, replace baton_outbox throughout. In the name of the index, a dot becomes an underscore.
 
 CREATE TABLE IF NOT EXISTS baton_outbox_tasks (
     id BINARY(16) NOT NULL PRIMARY KEY,
@@ -26,4 +27,7 @@ WHERE delay_millis > 0
 DELETE FROM baton_outbox WHERE delay_millis > 0
     AND EXISTS (SELECT 1 FROM baton_outbox_tasks t WHERE t.id = CAST(CAST(baton_outbox.id AS BINARY(8)) AS BINARY(16)));
 
-ALTER TABLE baton_outbox DROP COLUMN delay_millis;
+-- The column stays if a delayed row is left, even with a tool that goes on after an error.
+EXECUTE IMMEDIATE CASE WHEN EXISTS (SELECT 1 FROM baton_outbox WHERE delay_millis > 0)
+    THEN 'SELECT "delayed rows are left"'
+    ELSE 'ALTER TABLE baton_outbox DROP COLUMN delay_millis' END;

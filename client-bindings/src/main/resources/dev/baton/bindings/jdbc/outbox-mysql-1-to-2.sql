@@ -1,5 +1,6 @@
 -- Upgrades the outbox from version 1 to version 2: delayed rows become tasks with the same due time.
 -- Stop all instances that use version 1 first. If the script is interrupted, run it again before you start any.
+-- The application needs the same grants on the new table as on the old one.
 -- If your table has another name, replace baton_outbox throughout.
 
 CREATE TABLE IF NOT EXISTS baton_outbox_tasks (
@@ -26,4 +27,9 @@ WHERE delay_millis > 0
 DELETE FROM baton_outbox WHERE id > 0 AND delay_millis > 0
     AND EXISTS (SELECT 1 FROM baton_outbox_tasks t WHERE t.id = UNHEX(LPAD(HEX(baton_outbox.id), 32, '0')));
 
-ALTER TABLE baton_outbox DROP COLUMN delay_millis;
+-- The column stays if a delayed row is left, even with a tool that goes on after an error.
+SET @last_step = IF(EXISTS (SELECT 1 FROM baton_outbox WHERE delay_millis > 0),
+    'SELECT `delayed rows are left`',
+    'ALTER TABLE baton_outbox DROP COLUMN delay_millis');
+PREPARE last_step FROM @last_step;
+EXECUTE last_step;

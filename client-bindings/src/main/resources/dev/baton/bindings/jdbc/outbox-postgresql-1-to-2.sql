@@ -1,6 +1,7 @@
 -- Upgrades the outbox from version 1 to version 2: delayed rows become tasks with the same due time.
 -- Stop all instances that use version 1 first. If the script is interrupted, run it again before you start any.
--- If your table has another name, replace baton_outbox throughout. In the name of the index, leave out the schema.
+-- The application needs the same grants on the new table as on the old one.
+-- If your table has another name, replace baton_outbox throughout. In the name of the index, a dot becomes an underscore.
 
 CREATE TABLE IF NOT EXISTS baton_outbox_tasks (
     id BYTEA NOT NULL PRIMARY KEY,

@@ -1,14 +1,11 @@
 package dev.baton.bindings.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.baton.testing.harness.DatabaseServer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -45,22 +42,16 @@ class PostgresSchemaTest extends ServerSchemaSuite {
                 .containsExactly("billing");
     }
 
-    /** By default, psql goes on after an error. Here, the user may not create the table of the tasks. */
     @Test
-    void theUpgradeKeepsTheDelaysIfItsErrorsAreIgnored() throws Exception {
+    void theTablesOfAnotherApplicationOnTheSearchPathAreLeftAlone() throws Exception {
         loadVersion1();
-        database.execute(
-                "REVOKE CREATE ON SCHEMA public FROM PUBLIC",
-                "CREATE ROLE owner",
-                "ALTER TABLE baton_outbox OWNER TO owner");
-        List<String> rows = database.rows("SELECT * FROM baton_outbox ORDER BY id");
+        database.execute("CREATE SCHEMA invoices");
+        PGSimpleDataSource invoices = (PGSimpleDataSource) database.source();
+        invoices.setCurrentSchema("invoices,public");
 
-        for (String statement : database.script(UPGRADE)) {
-            assertThat(catchThrowable(() -> database.execute("SET ROLE owner", statement)))
-                    .isNotNull();
-        }
+        Schema.ofOutbox(Table.of("outbox")).create(invoices);
 
-        assertThat(database.rows("SELECT * FROM baton_outbox ORDER BY id")).isEqualTo(rows);
-        assertThatExceptionOfType(OutdatedTableException.class).isThrownBy(outbox::createTables);
+        assertThat(database.rows("SELECT tablename FROM pg_tables WHERE schemaname = 'invoices'"))
+                .containsExactlyInAnyOrder("baton_outbox", "baton_outbox_tasks");
     }
 }

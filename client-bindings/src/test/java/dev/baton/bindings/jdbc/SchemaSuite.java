@@ -16,6 +16,7 @@ import dev.baton.testing.EmbeddedBaton;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -162,6 +163,29 @@ abstract class SchemaSuite {
         }
     }
 
+    /** By default, psql goes on after an error, such as a missing privilege to create the table of the tasks. */
+    @Test
+    void theUpgradeKeepsTheDelaysIfItsErrorsAreIgnored() throws Exception {
+        loadVersion1();
+        List<String> rows = database.rows("SELECT * FROM baton_outbox ORDER BY id");
+
+        List<SQLException> errors = new ArrayList<>();
+        try (Connection connection = database.connect();
+                Statement statement = connection.createStatement()) {
+            for (String sql : database.script(UPGRADE)) {
+                try {
+                    statement.execute(sql.replace("CREATE TABLE", "denied"));
+                } catch (SQLException e) {
+                    errors.add(e);
+                }
+            }
+        }
+
+        assertThat(errors).isNotEmpty();
+        assertThat(database.rows("SELECT * FROM baton_outbox ORDER BY id")).isEqualTo(rows);
+        assertThatExceptionOfType(OutdatedTableException.class).isThrownBy(outbox::createTables);
+    }
+
     /** The second build adds its table to version 1 and accepts tasks. Its users may have given the column a default. */
     @Test
     void theUpgradeKeepsTheTasksThatTheSecondBuildCouldNotMove() throws Exception {
@@ -299,7 +323,7 @@ abstract class SchemaSuite {
     @Test
     void aStepThatWasInterruptedIsFinished() throws Exception {
         database.execute(FIRST_NOTES, database.script("notes-*-1-to-2.sql").get(0));
-        NOTES.create(source);
+        NOTES.upgrade(source);
         assertNotesEqualFreshOnes();
     }
 

@@ -53,7 +53,7 @@ final class FenceTable {
                 location,
                 initialization,
                 () -> fence.createTable(source),
-                () -> {}); // the table has only one version
+                upgrade -> {}); // the table has only one version
     }
 
     /**

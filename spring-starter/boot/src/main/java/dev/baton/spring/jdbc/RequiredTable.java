@@ -9,6 +9,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
@@ -21,21 +22,33 @@ import org.springframework.jdbc.core.JdbcOperations;
 public final class RequiredTable {
     private static final Logger LOG = LoggerFactory.getLogger(RequiredTable.class);
 
+    /** The SQL states of PostgreSQL and H2 for a missing privilege. */
+    private static final Set<String> NO_PRIVILEGE = Set.of("42501", "90096");
+
+    private static final int MYSQL_NO_PRIVILEGE = 1142;
+
     private final String kind;
     private final DataSource source;
     private final List<String> names;
     private final UnaryOperator<String> probe;
     private final Supplier<String> location;
     private final SchemaInitialization initialization;
-    private final Action creation;
-    private final Action versionCheck;
+    private final Creation creation;
+    private final VersionCheck versionCheck;
     private volatile boolean initialized;
 
-    /** A call of the fence or the outbox. */
+    /** Creates the table. */
     @FunctionalInterface
-    public interface Action {
-        /** Runs it on a connection of its own. */
+    public interface Creation {
+        /** Runs the script. */
         void run() throws SQLException;
+    }
+
+    /** Fails if the table exists and needs an upgrade. */
+    @FunctionalInterface
+    public interface VersionCheck {
+        /** Runs the check; with {@code upgrade}, after the steps that only add. */
+        void run(boolean upgrade) throws SQLException;
     }
 
     /**
@@ -45,8 +58,6 @@ public final class RequiredTable {
      * @param names the tables that the script creates
      * @param probe returns a statement that changes nothing, and fails if the table with a given name cannot be used
      * @param location describes the data source for messages, beginning with a space; empty if there is only one
-     * @param creation creates the tables, or checks their version and applies the steps that only add
-     * @param versionCheck only checks their version
      */
     public RequiredTable(
             String kind,
@@ -55,8 +66,8 @@ public final class RequiredTable {
             UnaryOperator<String> probe,
             Supplier<String> location,
             SchemaInitialization initialization,
-            Action creation,
-            Action versionCheck) {
+            Creation creation,
+            VersionCheck versionCheck) {
         this.kind = kind;
         this.source = source;
         this.names = names;
@@ -98,16 +109,16 @@ public final class RequiredTable {
         }
         boolean create = initialization == SchemaInitialization.ALWAYS
                 || (initialization == SchemaInitialization.EMBEDDED && inMemory);
-        require(names.get(0), create ? creation : versionCheck);
-        for (String name : names) {
-            require(name, () -> probe(name));
-        }
-        initialized = true;
-    }
-
-    private void require(String name, Action action) {
+        String name = names.get(0);
         try {
-            action.run();
+            versionCheck.run(create);
+            for (String next : names) {
+                name = next;
+                if (create) {
+                    createIfMissing(name);
+                }
+                probe(name);
+            }
         } catch (SQLException e) {
             throw new BatonConfigurationException(
                     "baton." + kind + ".enabled",
@@ -116,6 +127,7 @@ public final class RequiredTable {
                     remedy(e),
                     e);
         }
+        initialized = true;
     }
 
     private String remedy(SQLException failure) {
@@ -123,13 +135,27 @@ public final class RequiredTable {
             return "Set baton." + kind + ".enabled=false while the application uses this database.";
         }
         if (failure instanceof OutdatedTableException) {
-            return "Add the upgrade script to your migrations, or run it by hand.";
+            return "If your migrations create the table, add the upgrade script to them. Otherwise run it by hand.";
         }
         String script = "the script for PostgreSQL, MySQL, MariaDB or H2 to your migrations: dev/baton/bindings/jdbc/"
                 + kind + "-*.sql in baton-client-bindings.";
+        if (NO_PRIVILEGE.contains(String.valueOf(failure.getSQLState()))
+                || failure.getErrorCode() == MYSQL_NO_PRIVILEGE) {
+            return "Grant the application's database user SELECT, INSERT, UPDATE and DELETE on " + this
+                    + ". If a table is missing, add " + script;
+        }
         return initialization == SchemaInitialization.ALWAYS
                 ? "Add " + script
                 : "Set baton." + kind + ".initialize-schema=always, or add " + script;
+    }
+
+    /** Creates the table unless it can be used, in any schema of the search path. */
+    private void createIfMissing(String name) throws SQLException {
+        try {
+            probe(name);
+        } catch (SQLException missing) {
+            creation.run();
+        }
     }
 
     private void probe(String name) throws SQLException {

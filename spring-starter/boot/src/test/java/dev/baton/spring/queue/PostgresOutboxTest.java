@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.baton.bindings.jdbc.JdbcOutbox;
 import dev.baton.recipes.queue.WorkQueueOptions;
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.fence.BatonFenceAutoConfiguration;
 import dev.baton.testing.harness.DatabaseServer;
 import java.nio.file.Path;
@@ -47,13 +48,30 @@ class PostgresOutboxTest extends TaskLoadSuite {
         HikariDataSource pool = pool(2);
         pool.setConnectionInitSql("set search_path = first, \"Shop-\"\"1\"");
 
-        application(client, pool).run(context -> {
-            transactions(context).executeWithoutResult(transaction -> {
-                new JdbcTemplate(pool).execute("set local search_path = public");
-                queues(context).putAfterCommit(queue, "x");
-            });
-            awaitItems(queue, 1);
-        });
+        application(client, pool)
+                .withPropertyValues("baton.outbox.initialize-schema=always")
+                .run(context -> {
+                    transactions(context).executeWithoutResult(transaction -> {
+                        new JdbcTemplate(pool).execute("set local search_path = public");
+                        queues(context).putAfterCommit(queue, "x");
+                    });
+                    awaitItems(queue, 1);
+                });
+        assertThat(database.queryForList("select tablename from pg_tables where schemaname = 'first'"))
+                .isEmpty();
+    }
+
+    @Test
+    void aMissingGrantOnTheTableOfTheTasksIsNamed() {
+        database.execute("create role web login; grant all on baton_outbox to web");
+        application(client, new DriverManagerDataSource(url.replace("user=test", "user=web")))
+                .withPropertyValues("baton.outbox.initialize-schema=always")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContaining("cannot use the table baton_outbox_tasks")
+                        .isInstanceOfSatisfying(
+                                BatonConfigurationException.class,
+                                failure -> assertThat(failure.action()).startsWith("Grant")));
     }
 
     /** A pooler such as PgBouncer would hand the session's level to its other clients. */
