@@ -1,5 +1,6 @@
 package dev.baton.bindings.jdbc;
 
+import dev.baton.bindings.jdbc.FenceRow.Shortcut;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.Arguments;
@@ -7,13 +8,11 @@ import dev.baton.client.internal.Durations;
 import dev.baton.recipes.DistributedLease;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockLostException;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
@@ -62,21 +61,10 @@ import javax.sql.DataSource;
  * Finally, the takeover confirms the holder of a new row, so that its transactions need not wait for the ensemble.
  */
 public final class JdbcFence {
-    private static final int PATH_COLUMN_LENGTH = 500;
     private static final int DELETE_BATCH = 500;
-    private static final String ROW = " WHERE id = ? AND nesting = ?";
-    private static final long MINUTE_MILLIS = 60_000;
 
     /** How much longer than the timeout a row is kept at least, for the transaction itself and for clock skew. */
     private static final Duration RETENTION_MARGIN = Duration.ofMinutes(1);
-
-    /**
-     * The placeholder token of a newly inserted row, which says nothing about earlier holders. Real tokens are
-     * positive.
-     */
-    private static final long UNKNOWN = 0;
-
-    private static final long NO_ROW = -1;
 
     /** The default fence, which uses the table {@code baton_fence} and a timeout of one minute. */
     public static final JdbcFence DEFAULT = new JdbcFence(Table.of("fence"));
@@ -156,12 +144,13 @@ public final class JdbcFence {
         for (ExclusiveHold hold : holds) {
             // Only the outermost transaction may insert its row in the fence table. takeOver sees only committed rows,
             // so it would not wait for a nested transaction whose row is newly inserted and still uncommitted.
-            long stored = nesting == 0 ? lockOrInsert(connection, hold, 0) : lockIfPresent(connection, hold, nesting);
-            if (stored == NO_ROW) {
+            FenceRow row = FenceRow.of(table, hold, nesting);
+            long stored = nesting == 0 ? row.lockOrInsert(connection) : row.lockIfPresent(connection);
+            if (stored == FenceRow.NO_ROW) {
                 throw new SQLTransientException("the row of " + hold.serverPath() + " in " + table
                         + " was removed while a nested transaction began; retry the transaction");
             }
-            admit(connection, lease, hold, nesting, stored);
+            admit(connection, lease, hold, row, stored);
         }
         // Check the lease too, because the table does not reveal every later holder: the members of a cohort lock share
         // one token, and holders of a read lock store no token.
@@ -176,12 +165,13 @@ public final class JdbcFence {
     public void takeOver(DataSource database, DistributedLease lease) throws SQLException {
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
             try (Connection connection = database.getConnection()) {
-                Shortcut shortcut = tryTakeOverInOneStatement(connection, hold);
+                FenceRow row = FenceRow.of(table, hold, 0);
+                Shortcut shortcut = Dialect.of(connection).tryTakeOver(connection, row);
                 if (shortcut == Shortcut.DONE) {
                     continue;
                 }
                 Table.inTransaction(connection, transaction -> {
-                    admit(transaction, lease, hold, 0, lockOrInsert(transaction, hold, 0));
+                    admit(transaction, lease, hold, row, row.lockOrInsert(transaction));
                     if (shortcut != Shortcut.NO_NESTED_ROWS) {
                         takeOverNestedRows(transaction, lease, hold);
                     }
@@ -195,7 +185,7 @@ public final class JdbcFence {
     public void prepareNested(DataSource database, DistributedLease lease, int nesting) throws SQLException {
         Arguments.atLeast("nesting", nesting, 0);
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
-            Table.inTransaction(database, connection -> lockOrInsert(connection, hold, nesting));
+            Table.inTransaction(database, FenceRow.of(table, hold, nesting)::lockOrInsert);
         }
     }
 
@@ -226,7 +216,7 @@ public final class JdbcFence {
                         + " FOR UPDATE SKIP LOCKED";
                 batch.addAll(
                         table.query(connection, select, row -> new Object[] {row.getString(1), row.getInt(2)}, cutoff));
-                table.executeBatch(connection, "DELETE FROM " + table + ROW, batch);
+                table.executeBatch(connection, "DELETE FROM " + table + FenceRow.WHERE, batch);
             });
         } while (batch.size() == DELETE_BATCH);
     }
@@ -243,122 +233,20 @@ public final class JdbcFence {
     /** A former holder's nested transaction can still be running if the database has aborted its outer transaction. */
     private void takeOverNestedRows(Connection connection, DistributedLease lease, ExclusiveHold hold)
             throws SQLException {
-        for (int nesting : nestedRows(connection, hold)) {
-            long stored = lockIfPresent(connection, hold, nesting);
-            if (stored != NO_ROW) {
-                admit(connection, lease, hold, nesting, stored);
+        for (int nesting : FenceRow.of(table, hold, 0).nestedLevels(connection)) {
+            FenceRow row = FenceRow.of(table, hold, nesting);
+            long stored = row.lockIfPresent(connection);
+            if (stored != FenceRow.NO_ROW) {
+                admit(connection, lease, hold, row, stored);
             }
         }
-    }
-
-    /** What an attempt to take over in one statement has achieved. */
-    private enum Shortcut {
-        DONE,
-        /** Changed nothing, but found that the recipe has no rows for nested transactions. */
-        NO_NESTED_ROWS,
-        NOTHING
-    }
-
-    /** Handles the usual takeover on PostgreSQL in one round trip: the recipe has a single row, with an older token. */
-    private Shortcut tryTakeOverInOneStatement(Connection connection, ExclusiveHold hold) throws SQLException {
-        // Do not turn auto-commit on: that would end a transaction in which the data source has run SET LOCAL.
-        if (Dialect.of(connection) != Dialect.POSTGRESQL || !connection.getAutoCommit()) {
-            return Shortcut.NOTHING;
-        }
-        // The search for nested rows misses those that are inserted later, but they have no token.
-        String sql = "WITH nested_rows AS (SELECT 1 FROM " + table + " WHERE id = ? AND nesting > 0),"
-                + " updated AS (UPDATE " + table + " SET token = ?, used_at = ? WHERE id = ? AND nesting = 0"
-                + " AND token BETWEEN 1 AND ? AND NOT EXISTS (TABLE nested_rows) RETURNING 1)"
-                + " SELECT CASE WHEN EXISTS (TABLE updated) THEN 'DONE'"
-                + " WHEN EXISTS (TABLE nested_rows) THEN 'NOTHING' ELSE 'NO_NESTED_ROWS' END";
-        String id = idOf(hold);
-        Object[] parameters = {id, hold.fencingToken(), usedAt(Dialect.POSTGRESQL), id, hold.fencingToken()};
-        try {
-            return table.query(connection, sql, row -> Shortcut.valueOf(row.getString(1)), parameters)
-                    .get(0);
-        } catch (SQLException e) {
-            if (Table.isConflict(e)) {
-                return Shortcut.NOTHING; // it had to wait, and the pool's isolation level is REPEATABLE READ or above
-            }
-            throw e;
-        }
-    }
-
-    /** Like {@link #lockIfPresent}, but inserts a missing row. */
-    private long lockOrInsert(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
-        Dialect dialect = Dialect.of(connection);
-        if (dialect == Dialect.POSTGRESQL) {
-            String sql = upsert(dialect, newerToken()) + " RETURNING token";
-            return queryToken(connection, sql, upsertParameters(dialect, hold, nesting));
-        }
-        if (dialect == Dialect.MYSQL) {
-            table.execute(connection, upsert(dialect, newerToken()), upsertParameters(dialect, hold, nesting));
-            return storedToken(connection, hold, nesting);
-        }
-        for (int attempt = 1; ; attempt++) {
-            long stored = lockIfPresent(connection, hold, nesting);
-            if (stored != NO_ROW) {
-                return stored;
-            }
-            try {
-                table.execute(connection, insert(), idOf(hold), nesting, shortPath(hold), usedAt(dialect));
-                return UNKNOWN;
-            } catch (SQLException e) {
-                // Another transaction has inserted the row first. In H2, that does not abort this transaction.
-                if (!Table.DUPLICATE_KEY.equals(e.getSQLState()) || attempt == Table.ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    /** Locks a row and gives it the {@linkplain #newerToken() newer token}. Returns that token, or {@link #NO_ROW}. */
-    private long lockIfPresent(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
-        String update = "UPDATE " + table + " SET used_at = ?, token = " + newerToken() + ROW;
-        table.execute(connection, update, usedAt(Dialect.of(connection)), hold.fencingToken(), idOf(hold), nesting);
-        return storedToken(connection, hold, nesting);
-    }
-
-    /** Returns the expression for the larger of a row's token and a parameter. It leaves {@link #UNKNOWN} in place. */
-    private String newerToken() {
-        String stored = table + ".token";
-        return "CASE WHEN " + stored + " = " + UNKNOWN + " THEN " + stored + " ELSE GREATEST(" + stored + ", ?) END";
-    }
-
-    private String insert() {
-        return "INSERT INTO " + table + " (id, nesting, recipe_path, used_at, token) VALUES (?, ?, ?, ?, " + UNKNOWN
-                + ")";
-    }
-
-    /**
-     * Returns a statement that inserts a row without a token, or sets the token of an existing row. An UPDATE would
-     * also lock other keys: with a gap lock if MySQL finds no row, and with a predicate lock at PostgreSQL's
-     * SERIALIZABLE level.
-     *
-     * @param token an expression with one parameter, for the holder's token
-     */
-    private String upsert(Dialect dialect, String token) {
-        String onConflict = dialect == Dialect.POSTGRESQL
-                ? " ON CONFLICT (id, nesting) DO UPDATE SET used_at = EXCLUDED.used_at"
-                : " ON DUPLICATE KEY UPDATE used_at = VALUES(used_at)";
-        return insert() + onConflict + ", token = " + token;
-    }
-
-    private static Object[] upsertParameters(Dialect dialect, ExclusiveHold hold, int nesting) {
-        return new Object[] {idOf(hold), nesting, shortPath(hold), usedAt(dialect), hold.fencingToken()};
-    }
-
-    private static long usedAt(Dialect dialect) {
-        long now = System.currentTimeMillis();
-        // Round up, because PostgreSQL adds no index entries for an update that changes no indexed column (HOT).
-        return dialect == Dialect.POSTGRESQL ? (now / MINUTE_MILLIS + 1) * MINUTE_MILLIS : now;
     }
 
     /**
      * Rejects a former holder, given the token that is {@code stored} in a row that this transaction has locked. If
      * this method returns, the row has the holder's token.
      */
-    private void admit(Connection connection, DistributedLease lease, ExclusiveHold hold, int nesting, long stored)
+    private void admit(Connection connection, DistributedLease lease, ExclusiveHold hold, FenceRow row, long stored)
             throws SQLException {
         long token = hold.fencingToken();
         if (stored == token) {
@@ -382,12 +270,7 @@ public final class JdbcFence {
             rejection.fillInStackTrace();
             throw rejection;
         }
-        Dialect dialect = Dialect.of(connection);
-        if (dialect == Dialect.POSTGRESQL) {
-            table.execute(connection, upsert(dialect, "?"), upsertParameters(dialect, hold, nesting));
-        } else {
-            table.execute(connection, "UPDATE " + table + " SET token = ?" + ROW, token, idOf(hold), nesting);
-        }
+        Dialect.of(connection).storeToken(connection, row);
     }
 
     /** Asks the ensemble whether the hold still exists. While disconnected, this waits until the lease runs out. */
@@ -404,35 +287,6 @@ public final class JdbcFence {
     private static LockLostException stale(ExclusiveHold hold, String why) {
         return new LockLostException(
                 new ErrorContext("fence", hold.serverPath(), 0), "token " + hold.fencingToken() + " is stale: " + why);
-    }
-
-    private long storedToken(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
-        // Use FOR UPDATE. A plain SELECT would establish InnoDB's snapshot now, before the transaction has waited for
-        // the locks on its other fence rows.
-        return queryToken(connection, "SELECT token FROM " + table + ROW + " FOR UPDATE", idOf(hold), nesting);
-    }
-
-    private long queryToken(Connection connection, String sql, Object... parameters) throws SQLException {
-        List<Long> tokens = table.query(connection, sql, row -> row.getLong(1), parameters);
-        return tokens.isEmpty() ? NO_ROW : tokens.get(0);
-    }
-
-    private List<Integer> nestedRows(Connection connection, ExclusiveHold hold) throws SQLException {
-        String select = "SELECT nesting FROM " + table + " WHERE id = ? AND nesting > 0 ORDER BY nesting";
-        return table.query(connection, select, row -> row.getInt(1), idOf(hold));
-    }
-
-    /**
-     * Hashes the path, because it may be too long for a key and must not be compared with a case-insensitive collation.
-     */
-    private static String idOf(ExclusiveHold hold) {
-        return HexFormat.of().formatHex(Table.sha256(hold.serverPath().getBytes(StandardCharsets.UTF_8)));
-    }
-
-    /** Returns a human-readable path for anyone who inspects the table. */
-    private static String shortPath(ExclusiveHold hold) {
-        String path = hold.serverPath();
-        return path.substring(0, Math.min(path.length(), PATH_COLUMN_LENGTH));
     }
 
     @Override

@@ -30,7 +30,7 @@ final class OutboxLocation {
 
     /** Finds the table that a name refers to on a connection, and checks its version. */
     static OutboxLocation find(Connection connection, Table table) throws SQLException {
-        OutboxLocation location = new OutboxLocation(qualify(connection, table), identify(connection, table));
+        OutboxLocation location = new OutboxLocation(qualify(connection, table), identify(connection));
         Schema.ofOutbox(table).check(connection); // only now, because a missing table passes
         location.routes.add(routeOf(connection));
         return location;
@@ -43,7 +43,7 @@ final class OutboxLocation {
 
     /** Asks the database whether it is this one, and has not restarted. */
     boolean isConfirmedBy(Connection connection) throws SQLException {
-        boolean same = identity.equals(identify(connection, table));
+        boolean same = identity.equals(identify(connection));
         if (same) {
             routes.add(routeOf(connection));
         }
@@ -61,48 +61,18 @@ final class OutboxLocation {
     /** The result can contain a password. It omits the catalog, for which some drivers send a statement. */
     private static String routeOf(Connection connection) throws SQLException {
         DatabaseMetaData database = connection.getMetaData();
-        // PostgreSQL's default database is named after the user, and poolers route by user. In MySQL, the catalog is
-        // part of the table's qualified name.
-        return database.getURL() + (Dialect.of(connection) == Dialect.POSTGRESQL ? " " + database.getUserName() : "");
+        return database.getURL() + Dialect.of(connection).routeSuffix(database);
     }
 
-    private static String identify(Connection connection, Table table) throws SQLException {
-        // The start time tells apart servers that were cloned from one image, or have the same host name.
-        return switch (Dialect.of(connection)) {
-            case POSTGRESQL ->
-                queryText(
-                        connection,
-                        table,
-                        "SELECT current_database() || ' ' || EXTRACT(EPOCH FROM pg_postmaster_start_time())");
-            // The upper bits of UUID_SHORT() are the server's ID and its start time (MySQL Reference Manual, 14.23).
-            case MYSQL -> queryText(connection, table, "SELECT CONCAT_WS(' ', @@hostname, @@port, UUID_SHORT() >> 24)");
-            case H2 -> routeOf(connection);
-        };
+    private static String identify(Connection connection) throws SQLException {
+        DatabaseId id = DatabaseId.query(connection);
+        return id.server() + " " + id.start(); // in MySQL, the catalog is part of the table's qualified name
     }
 
     private static Table qualify(Connection connection, Table table) throws SQLException {
         if (table.name().contains(".")) {
             return table;
         }
-        // The table need not be in the current schema, only on the search path.
-        String schema = switch (Dialect.of(connection)) {
-            case POSTGRESQL ->
-                queryText(
-                        connection,
-                        table,
-                        "SELECT nspname FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace"
-                                + " WHERE pg_class.oid = '" + table + "'::regclass");
-            case MYSQL -> queryText(connection, table, "SELECT DATABASE(), COUNT(*) FROM " + table + " WHERE 1 = 0");
-            case H2 -> {
-                try (var statement = connection.prepareStatement("SELECT id FROM " + table)) {
-                    yield statement.getMetaData().getSchemaName(1);
-                }
-            }
-        };
-        return table.inSchema(connection, schema);
-    }
-
-    private static String queryText(Connection connection, Table table, String sql) throws SQLException {
-        return table.query(connection, sql, row -> row.getString(1)).get(0);
+        return table.inSchema(connection, Dialect.of(connection).schemaOf(connection, table));
     }
 }

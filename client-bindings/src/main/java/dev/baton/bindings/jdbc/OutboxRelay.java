@@ -10,6 +10,7 @@ import dev.baton.recipes.queue.WorkQueue;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,7 +56,7 @@ public final class OutboxRelay implements AutoCloseable {
     private static final long LOOKUP_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Longer than the query timeout, so that it ends only the wait for a database that has gone silent. */
-    private static final int NETWORK_TIMEOUT_MILLIS = 90_000;
+    private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(90);
 
     private final JdbcOutbox outbox;
     private final FailureLog failures;
@@ -272,24 +273,17 @@ public final class OutboxRelay implements AutoCloseable {
             woken = false;
             passWanted = true;
         }
-        try (Connection connection = outbox.database.getConnection()) {
-            int networkTimeout = connection.getNetworkTimeout();
-            connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
-            try {
-                atReadCommitted(connection, transaction -> {
-                    locate(transaction, lookup);
-                    if (connected) {
-                        relayRows(transaction);
-                    }
-                });
-                // Tasks are moved without the ensemble too, so that those that are overdue show in the status.
-                if (check) {
-                    atReadCommitted(connection, this::checkTasks);
+        try (Connection connection = outbox.database.getConnection();
+                NetworkTimeout unused = NetworkTimeout.set(connection, NETWORK_TIMEOUT)) {
+            atReadCommitted(connection, transaction -> {
+                locate(transaction, lookup);
+                if (connected) {
+                    relayRows(transaction);
                 }
-            } finally {
-                if (!connection.isClosed()) {
-                    connection.setNetworkTimeout(Runnable::run, networkTimeout);
-                }
+            });
+            // Tasks are moved without the ensemble too, so that those that are overdue show in the status.
+            if (check) {
+                atReadCommitted(connection, this::checkTasks);
             }
             return moreRows || (awaitsPass() && until(nextPassNanos) <= 0);
         } catch (SQLException | RuntimeException | Error e) {
@@ -349,26 +343,7 @@ public final class OutboxRelay implements AutoCloseable {
      * not insert while the relay waits for the ensemble. PostgreSQL would fail concurrent relays.
      */
     private void atReadCommitted(Connection connection, Table.Work work) throws SQLException {
-        if (Dialect.of(connection) == Dialect.POSTGRESQL) {
-            // JDBC sets the level of the session, which a pooler such as PgBouncer passes on to its other clients.
-            Table.inTransaction(connection, transaction -> {
-                table.execute(transaction, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
-                work.run(transaction);
-            });
-            return;
-        }
-        int isolation = connection.getTransactionIsolation();
-        boolean differs = isolation != Connection.TRANSACTION_READ_COMMITTED;
-        if (differs) {
-            connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-        }
-        try {
-            Table.inTransaction(connection, work);
-        } finally {
-            if (differs && !connection.isClosed()) {
-                connection.setTransactionIsolation(isolation);
-            }
-        }
+        Dialect.of(connection).atReadCommitted(connection, table, work);
     }
 
     /**

@@ -28,13 +28,6 @@ import javax.sql.DataSource;
  * @param steps the upgrades, oldest first
  */
 record Schema(Table table, List<String> suffixes, List<Step> steps) {
-    /** The SQL states for a missing table. H2 has three. */
-    private static final Set<String> NO_SUCH_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");
-
-    /** MySQL's errors for a column or an index that exists, since it has no IF NOT EXISTS for them. */
-    private static final Set<Integer> MYSQL_DUPLICATE_NAME = Set.of(1060, 1061);
-
-    private static final String H2_TABLE_EXISTS = "42S01";
     private static final long PAUSE_MILLIS_MAX = 2_000;
 
     /**
@@ -98,7 +91,7 @@ record Schema(Table table, List<String> suffixes, List<Step> steps) {
                 return;
             } catch (SQLException e) {
                 long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-                boolean busy = Table.isLockTimeout(e) || H2_TABLE_EXISTS.equals(e.getSQLState());
+                boolean busy = Dialect.any(dialect -> dialect.isBusy(e));
                 if (!busy
                         || elapsedMillis > TimeUnit.SECONDS.toMillis(table.timeoutSeconds())
                         || !pause(elapsedMillis)) {
@@ -157,7 +150,7 @@ record Schema(Table table, List<String> suffixes, List<Step> steps) {
                 names.add(none.getMetaData().getColumnName(i).toLowerCase(Locale.ROOT));
             }
         } catch (SQLException e) {
-            if (!NO_SUCH_TABLE.contains(String.valueOf(e.getSQLState()))) {
+            if (!Dialect.any(dialect -> dialect.isMissingTable(e))) {
                 throw e;
             }
         }
@@ -180,70 +173,11 @@ record Schema(Table table, List<String> suffixes, List<Step> steps) {
     }
 
     private String script(Dialect dialect, String ending) {
-        return table.kind() + "-" + dialect.name().toLowerCase(Locale.ROOT) + ending + ".sql";
+        return table.kind() + "-" + dialect.scriptName() + ending + ".sql";
     }
 
-    /** Runs a script, and gives up soon if it has to wait for a table, because writers queue up behind it. */
     private void run(Connection connection, String script) throws SQLException {
-        switch (Dialect.of(connection)) {
-            case POSTGRESQL -> runOnPostgres(connection, script);
-            case MYSQL -> {
-                long seconds = table.query(connection, "SELECT @@lock_wait_timeout", row -> row.getLong(1))
-                        .get(0);
-                runBetween(connection, "SET lock_wait_timeout = 1", script, "SET lock_wait_timeout = " + seconds);
-            }
-            case H2 -> {
-                // H2's own lock timeout is short. But it alters a table by replacing it, which only one session at a
-                // time may do. The temporary table is their mutex.
-                String mutex = table + "_changing";
-                runBetween(
-                        connection,
-                        "CREATE GLOBAL TEMPORARY TABLE " + mutex + " (id INT)",
-                        script,
-                        "DROP TABLE " + mutex);
-            }
-        }
-    }
-
-    private void runOnPostgres(Connection connection, String script) throws SQLException {
-        Savepoint before = connection.setSavepoint();
-        try {
-            table.execute(connection, "SET LOCAL lock_timeout = '500ms'");
-            table.execute(connection, "SET LOCAL statement_timeout = '5s'"); // building an index blocks writers
-            runStatements(connection, script);
-        } catch (SQLException e) {
-            // HikariCP may have set the schema in this transaction. After a full rollback, the next attempt would
-            // create the tables elsewhere.
-            if (!connection.isClosed()) {
-                connection.rollback(before);
-                connection.commit();
-            }
-            throw e;
-        }
-    }
-
-    private void runBetween(Connection connection, String before, String script, String after) throws SQLException {
-        table.execute(connection, before);
-        try {
-            runStatements(connection, script);
-        } finally {
-            if (!connection.isClosed()) {
-                table.execute(connection, after);
-            }
-        }
-    }
-
-    private void runStatements(Connection connection, String script) throws SQLException {
-        for (String statement : statements(script)) {
-            try {
-                table.execute(connection, statement);
-            } catch (SQLException e) {
-                // Another instance, or an attempt that was interrupted, may have committed this statement.
-                if (!MYSQL_DUPLICATE_NAME.contains(e.getErrorCode())) {
-                    throw e;
-                }
-            }
-        }
+        Dialect.of(connection).runScript(connection, table, statements(script));
     }
 
     /** Returns the statements of a script without comments, and with the name of this table. */

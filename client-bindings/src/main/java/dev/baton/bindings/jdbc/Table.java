@@ -8,7 +8,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -21,16 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Table(String kind, String name, int timeoutSeconds) {
     static final int ATTEMPTS = 5;
-    static final String DUPLICATE_KEY = "23505";
 
     private static final Pattern NAME = Pattern.compile("([A-Za-z_]\\w*\\.)?[A-Za-z_]\\w*");
-    private static final int MYSQL_LOCK_TIMEOUT = 1205;
-
-    /**
-     * The SQL states with which PostgreSQL fails a concurrent {@code CREATE TABLE IF NOT EXISTS}: duplicate key, table
-     * or type.
-     */
-    private static final Set<String> CONCURRENT_CREATION = Set.of(DUPLICATE_KEY, "42P07", "42710");
 
     @FunctionalInterface
     interface Work {
@@ -60,8 +51,7 @@ record Table(String kind, String name, int timeoutSeconds) {
         if (schema == null || name.contains(".")) {
             return this;
         }
-        String quote = Dialect.of(connection) == Dialect.MYSQL ? "`" : "\"";
-        return new Table(kind, quote + schema.replace(quote, quote + quote) + quote + "." + name, timeoutSeconds);
+        return new Table(kind, Dialect.of(connection).quote(schema) + "." + name, timeoutSeconds);
     }
 
     Table withTimeoutSeconds(int seconds) {
@@ -87,14 +77,7 @@ record Table(String kind, String name, int timeoutSeconds) {
 
     /** Deletes rows that the connection has locked, at READ COMMITTED. */
     void deleteRows(Connection connection, List<?> ids) throws SQLException {
-        if (Dialect.of(connection) == Dialect.MYSQL && !ids.isEmpty()) {
-            // InnoDB may scan the table for a list of ids. A DELETE would then wait for the rows that others have
-            // locked, whereas an UPDATE at READ COMMITTED skips them.
-            List<Object[]> keys = ids.stream().map(id -> new Object[] {id}).toList();
-            executeBatch(connection, "DELETE FROM " + name + " WHERE id = ?", keys);
-        } else {
-            executeOnRows(connection, ids, "DELETE FROM " + name);
-        }
+        Dialect.of(connection).deleteRows(connection, this, ids);
     }
 
     static String placeholders(int count) {
@@ -138,9 +121,7 @@ record Table(String kind, String name, int timeoutSeconds) {
     }
 
     private void bind(Connection connection, PreparedStatement statement, Object[] parameters) throws SQLException {
-        // H2 would apply a query timeout to all later statements on the connection. Its own lock timeout is short
-        // anyway.
-        if (timeoutSeconds > 0 && Dialect.of(connection) != Dialect.H2) {
+        if (timeoutSeconds > 0 && Dialect.of(connection).hasQueryTimeout()) {
             statement.setQueryTimeout(timeoutSeconds);
         }
         for (int i = 0; i < parameters.length; i++) {
@@ -184,15 +165,13 @@ record Table(String kind, String name, int timeoutSeconds) {
     static boolean isConflict(Throwable failure) {
         // MySQL's driver also reports a lock timeout with SQLSTATE class 40. Do not treat that as a conflict, since
         // retrying would multiply the wait for a paused holder.
-        String state =
-                failure instanceof SQLException e && e.getErrorCode() != MYSQL_LOCK_TIMEOUT ? e.getSQLState() : null;
-        return state != null && (state.startsWith("40") || CONCURRENT_CREATION.contains(state));
+        return failure instanceof SQLException e
+                && !Dialect.any(dialect -> dialect.isLockTimeout(e))
+                && (String.valueOf(e.getSQLState()).startsWith("40") || Dialect.any(dialect -> dialect.isConflict(e)));
     }
 
-    /** Recognizes a wait for a lock that the database has ended: in PostgreSQL, H2 and MySQL, in this order. */
-    static boolean isLockTimeout(SQLException failure) {
-        String state = failure.getSQLState();
-        return "55P03".equals(state) || "HYT00".equals(state) || failure.getErrorCode() == MYSQL_LOCK_TIMEOUT;
+    static boolean hasState(SQLException failure, String... states) {
+        return List.of(states).contains(String.valueOf(failure.getSQLState()));
     }
 
     /** Returns the name, for use in statements and messages. */

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 
 /**
  * The table in which tasks and delayed items wait until they are due. A row is locked only by a transaction that
@@ -63,11 +62,7 @@ record TaskTable(Table outbox, String chroot) {
     /** Adds a task, or replaces the one with its key. */
     void schedule(Connection connection, String queue, String key, byte[] item, String trace, Instant time)
             throws SQLException {
-        String upsert = switch (Dialect.of(connection)) {
-            case POSTGRESQL -> "INSERT" + into() + " ON CONFLICT (id) DO UPDATE SET " + set("EXCLUDED.%s");
-            case MYSQL -> "INSERT" + into() + " ON DUPLICATE KEY UPDATE " + set("VALUES(%s)");
-            case H2 -> "MERGE" + into();
-        };
+        String upsert = Dialect.of(connection).upsert(into(), COLUMNS);
         tableOfCaller().execute(connection, upsert, idOf(queue, key), chroot, queue, key, item, trace, dueAt(time));
     }
 
@@ -83,16 +78,9 @@ record TaskTable(Table outbox, String chroot) {
         // for a transaction that cancelled the key and scheduled it again.
         Table table = tableOfCaller();
         Object id = idOf(queue, key);
-        Dialect dialect = Dialect.of(connection);
-        if (dialect == Dialect.H2) {
-            table.execute(connection, "UPDATE " + table + " SET due_at = due_at WHERE id = ?", id);
-        } else {
-            String ifPresent = dialect == Dialect.POSTGRESQL
-                    ? " ON CONFLICT (id) DO UPDATE SET due_at = 0 WHERE FALSE"
-                    : " ON DUPLICATE KEY UPDATE id = id";
-            // The placeholder has no queue, and is never due.
-            table.execute(connection, "INSERT" + into() + ifPresent, id, "", "", "", new byte[0], "", Long.MAX_VALUE);
-        }
+        // The placeholder has no queue, and is never due.
+        Object[] placeholder = {id, "", "", "", new byte[0], "", Long.MAX_VALUE};
+        Dialect.of(connection).lockTask(connection, table, into(), placeholder);
         if (table.execute(connection, "DELETE FROM " + table + " WHERE id = ? AND queue_path <> ''", id) > 0) {
             return true;
         }
@@ -156,12 +144,6 @@ record TaskTable(Table outbox, String chroot) {
     private String into() {
         return " INTO " + table() + " (id, " + String.join(", ", COLUMNS) + ") VALUES "
                 + Table.placeholders(1 + COLUMNS.size());
-    }
-
-    private static String set(String newValue) {
-        return COLUMNS.stream()
-                .map(column -> column + " = " + newValue.replace("%s", column))
-                .collect(Collectors.joining(", "));
     }
 
     /** Returns a hash, so that keys are compared exactly whatever the collation is, and the index stays small. */

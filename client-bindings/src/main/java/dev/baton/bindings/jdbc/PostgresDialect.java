@@ -1,0 +1,153 @@
+package dev.baton.bindings.jdbc;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.baton.bindings.jdbc.FenceRow.Shortcut;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The SQL and the errors of PostgreSQL. */
+final class PostgresDialect implements Dialect {
+    private static final long MINUTE_MILLIS = 60_000;
+    private static final String ON_FENCE_CONFLICT =
+            " ON CONFLICT (id, nesting) DO UPDATE SET used_at = EXCLUDED.used_at, token = ";
+
+    @Override
+    public String serverExpression() {
+        // The text of a timestamp or of a floating-point number would depend on the session's settings.
+        return "CONCAT_WS(' ', current_database(),"
+                + " CAST(date_part('epoch', pg_postmaster_start_time()) * 1000000 AS BIGINT))";
+    }
+
+    @Override
+    public DatabaseId identify(Connection connection) throws SQLException {
+        return DatabaseId.select(connection, serverExpression() + ", '', ''");
+    }
+
+    @Override
+    public @Nullable DriverSession sessionOf(Connection connection) {
+        return DriverSession.find(connection, "org.postgresql.jdbc.PgConnection", List.of(), List.of());
+    }
+
+    /** The default database is named after the user, and poolers route by user. */
+    @Override
+    public String routeSuffix(java.sql.DatabaseMetaData database) throws SQLException {
+        return " " + database.getUserName();
+    }
+
+    @Override
+    public void atReadCommitted(Connection connection, Table table, Table.Work work) throws SQLException {
+        // JDBC sets the level of the session, which a pooler such as PgBouncer passes on to its other clients.
+        Table.inTransaction(connection, transaction -> {
+            table.execute(transaction, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
+            work.run(transaction);
+        });
+    }
+
+    /** A concurrent {@code CREATE TABLE IF NOT EXISTS} fails with a duplicate key, table or type. */
+    @Override
+    public boolean isConflict(SQLException failure) {
+        return Table.hasState(failure, "23505", "42P07", "42710");
+    }
+
+    @Override
+    public boolean isLockTimeout(SQLException failure) {
+        return Table.hasState(failure, "55P03");
+    }
+
+    @Override
+    public boolean isMissingTable(SQLException failure) {
+        return Table.hasState(failure, "42P01");
+    }
+
+    @Override
+    public String scriptName() {
+        return "postgresql";
+    }
+
+    @Override
+    public void runScript(Connection connection, Table table, List<String> statements) throws SQLException {
+        Savepoint before = connection.setSavepoint();
+        try {
+            table.execute(connection, "SET LOCAL lock_timeout = '500ms'");
+            table.execute(connection, "SET LOCAL statement_timeout = '5s'"); // building an index blocks writers
+            for (String statement : statements) {
+                table.execute(connection, statement);
+            }
+        } catch (SQLException e) {
+            // HikariCP may have set the schema in this transaction. After a full rollback, the next attempt would
+            // create the tables elsewhere.
+            if (!connection.isClosed()) {
+                connection.rollback(before);
+                connection.commit();
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public String schemaOf(Connection connection, Table table) throws SQLException {
+        // The table need not be in the current schema, only on the search path.
+        String sql = "SELECT nspname FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace"
+                + " WHERE pg_class.oid = '" + table + "'::regclass";
+        return table.query(connection, sql, row -> row.getString(1)).get(0);
+    }
+
+    /** Uses an upsert, because at SERIALIZABLE, the predicate lock of an UPDATE would also cover other keys. */
+    @Override
+    public long lockOrInsert(Connection connection, FenceRow row) throws SQLException {
+        String sql = row.insert() + ON_FENCE_CONFLICT + row.newerToken() + " RETURNING token";
+        return row.queryToken(connection, sql, row.upsertParameters(usedAt()));
+    }
+
+    @Override
+    public void storeToken(Connection connection, FenceRow row) throws SQLException {
+        row.table().execute(connection, row.insert() + ON_FENCE_CONFLICT + "?", row.upsertParameters(usedAt()));
+    }
+
+    @Override
+    public Shortcut tryTakeOver(Connection connection, FenceRow row) throws SQLException {
+        // Do not turn auto-commit on: that would end a transaction in which the data source has run SET LOCAL.
+        if (!connection.getAutoCommit()) {
+            return Shortcut.NOTHING;
+        }
+        Table table = row.table();
+        // The search for nested rows misses those that are inserted later, but they have no token.
+        String sql = "WITH nested_rows AS (SELECT 1 FROM " + table + " WHERE id = ? AND nesting > 0),"
+                + " updated AS (UPDATE " + table + " SET token = ?, used_at = ? WHERE id = ? AND nesting = 0"
+                + " AND token BETWEEN 1 AND ? AND NOT EXISTS (TABLE nested_rows) RETURNING 1)"
+                + " SELECT CASE WHEN EXISTS (TABLE updated) THEN 'DONE'"
+                + " WHEN EXISTS (TABLE nested_rows) THEN 'NOTHING' ELSE 'NO_NESTED_ROWS' END";
+        Object[] parameters = {row.id(), row.token(), usedAt(), row.id(), row.token()};
+        try {
+            return table.query(connection, sql, result -> Shortcut.valueOf(result.getString(1)), parameters)
+                    .get(0);
+        } catch (SQLException e) {
+            if (Table.isConflict(e)) {
+                return Shortcut.NOTHING; // it had to wait, and the pool's isolation level is REPEATABLE READ or above
+            }
+            throw e;
+        }
+    }
+
+    /** Rounds up, because PostgreSQL adds no index entries for an update that changes no indexed column (HOT). */
+    @Override
+    public long usedAt() {
+        return (System.currentTimeMillis() / MINUTE_MILLIS + 1) * MINUTE_MILLIS;
+    }
+
+    @Override
+    public String upsert(String into, List<String> columns) {
+        return "INSERT" + into + " ON CONFLICT (id) DO UPDATE SET "
+                + columns.stream().map(name -> name + " = EXCLUDED." + name).collect(joining(", "));
+    }
+
+    @Override
+    public void lockTask(Connection connection, Table table, String into, Object[] placeholder) throws SQLException {
+        String sql = "INSERT" + into + " ON CONFLICT (id) DO UPDATE SET due_at = 0 WHERE FALSE";
+        table.execute(connection, sql, placeholder);
+    }
+}
