@@ -124,6 +124,11 @@ sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect {
         return System.currentTimeMillis();
     }
 
+    // The fence without a table
+
+    /** Returns the database's locks, as seen through one connection. */
+    DatabaseLocks locks(Connection connection, DatabaseId database) throws SQLException;
+
     // Tasks
 
     /**

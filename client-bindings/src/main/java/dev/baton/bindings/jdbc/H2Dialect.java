@@ -3,6 +3,7 @@ package dev.baton.bindings.jdbc;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +102,11 @@ final class H2Dialect implements Dialect {
                 }
             }
         }
+    }
+
+    @Override
+    public DatabaseLocks locks(Connection connection, DatabaseId database) throws SQLException {
+        throw new SQLFeatureNotSupportedException("H2 has no advisory locks");
     }
 
     @Override

@@ -136,6 +136,11 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
+    public DatabaseLocks locks(Connection connection, DatabaseId database) {
+        return new MySqlLocks(connection, database);
+    }
+
+    @Override
     public String upsert(String into, List<String> columns) {
         return "INSERT" + into + " ON DUPLICATE KEY UPDATE "
                 + columns.stream().map(name -> name + " = VALUES(" + name + ")").collect(joining(", "));

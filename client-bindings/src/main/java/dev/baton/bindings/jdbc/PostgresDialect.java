@@ -140,6 +140,11 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
+    public DatabaseLocks locks(Connection connection, DatabaseId database) {
+        return new PostgresLocks(connection, database);
+    }
+
+    @Override
     public String upsert(String into, List<String> columns) {
         return "INSERT" + into + " ON CONFLICT (id) DO UPDATE SET "
                 + columns.stream().map(name -> name + " = EXCLUDED." + name).collect(joining(", "));

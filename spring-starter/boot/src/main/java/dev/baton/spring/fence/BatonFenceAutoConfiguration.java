@@ -18,10 +18,9 @@ import org.springframework.context.annotation.Role;
 
 /**
  * Fences the JDBC and JPA transactions of {@code @ClusterLock}, {@code @LeaderOnly}, {@code @ClusterScheduled} and
- * {@code @QueueListener} if {@code baton.fence.enabled=true}.
+ * {@code @QueueListener}, unless {@code baton.fence.enabled=false}.
  */
 @AutoConfiguration
-@ConditionalOnProperty(name = Fence.ENABLED, havingValue = "true")
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 public final class BatonFenceAutoConfiguration {
     private static final String SPRING_JDBC = "org.springframework.jdbc.datasource.DataSourceUtils";
@@ -35,15 +34,22 @@ public final class BatonFenceAutoConfiguration {
     static class JdbcConfiguration extends PostProcessorConfiguration {
         @Bean(Fence.FACTORY_BEAN_NAME)
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-        TransactionFences batonTransactionFences() {
+        Fence.Factory batonTransactionFences() {
             // The guard, a post-processor, needs this bean before @ConfigurationProperties beans are available.
-            return new TransactionFences(
-                    beans(), Binder.get(environment()).bindOrCreate("baton.fence", BatonFenceProperties.class));
+            BatonFenceProperties properties =
+                    Binder.get(environment()).bindOrCreate("baton.fence", BatonFenceProperties.class);
+            // Not a condition, which Spring AOT would evaluate during the build.
+            Boolean enabled = properties.enabled();
+            if (enabled == null) {
+                return new DefaultFences(beans(), properties);
+            }
+            return enabled ? new TableFences(beans(), properties) : (manager, name) -> null;
         }
     }
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnMissingClass(SPRING_JDBC)
+    @ConditionalOnProperty(name = Fence.ENABLED, havingValue = "true")
     @Lazy(false) // the constructor must run even with lazy initialization
     static class NoJdbcConfiguration {
         NoJdbcConfiguration() {

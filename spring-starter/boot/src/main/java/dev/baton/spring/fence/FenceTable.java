@@ -1,6 +1,9 @@
 package dev.baton.spring.fence;
 
+import dev.baton.bindings.jdbc.DatabaseId;
 import dev.baton.bindings.jdbc.JdbcFence;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import dev.baton.recipes.FencedLease;
 import dev.baton.spring.autoconfigure.SchemaInitialization;
 import dev.baton.spring.jdbc.RequiredTable;
@@ -24,11 +27,12 @@ final class FenceTable {
     final RequiredTable schema;
     private final Collection<FenceTable> all;
 
-    /**
-     * For each lease, the database from which the earlier holders of its lock have already been fenced off; see
-     * {@link #locate}.
-     */
-    private final Map<FencedLease, Object> takenOver = Collections.synchronizedMap(new WeakHashMap<>());
+    /** For each lease, the tables from which the earlier holders of its lock have been fenced off, by their database. */
+    private final Map<FencedLease, Map<DatabaseId, Location>> takenOver =
+            Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** Identifies a fence table. Two connection pools have equal locations only if they use the same table. */
+    private record Location(DatabaseId database, @Nullable String schema) {}
 
     /**
      * Creates an instance without connecting to the database.
@@ -57,45 +61,47 @@ final class FenceTable {
     }
 
     /**
-     * Locks earlier holders of a lease out of the database. This is done only once per lease and database.
+     * Locks the earlier holders of leases out of the database. This is done only once per lease and database.
      *
      * @param connections provides connections of this table's data source
      */
-    void takeOver(FencedLease lease, DataSource connections) throws SQLException {
-        if (takenOver.containsKey(lease)) {
+    void takeOver(List<FencedLease> leases, DataSource connections) throws SQLException {
+        schema.initialize();
+        Location location = locate(leases, connections);
+        if (location == null) {
             return;
         }
-        schema.initialize();
-        // Identify the database for each lease, because a routing data source can point to different databases over
-        // time.
-        Object database = all.size() == 1 ? source : locate(connections);
-        // Skip the takeover if it has already been done through another connection pool for the same database. A second
-        // takeover would wait for this lease's own open transaction.
-        if (all.stream().noneMatch(table -> database.equals(table.takenOver.get(lease)))) {
-            fence.takeOver(connections, lease);
+        for (FencedLease lease : leases) {
+            // Skip the takeover if it has already been done, perhaps through another connection pool for the same
+            // database. A second takeover would wait for this lease's own open transaction.
+            if (all.stream().noneMatch(table -> table.locationsOf(lease).containsValue(location))) {
+                fence.takeOver(connections, lease);
+            }
+            locationsOf(lease).put(location.database(), location);
         }
-        takenOver.put(lease, database);
     }
 
-    /**
-     * Returns a key that identifies the fence table behind a data source. Two connection pools have equal keys only if
-     * they use the same table.
-     */
-    private static Object locate(DataSource connections) throws SQLException {
+    /** Returns null if all leases have taken over there. Looks each time, because a router can choose another database. */
+    private @Nullable Location locate(List<FencedLease> leases, DataSource connections) throws SQLException {
         try (Connection connection = connections.getConnection()) {
-            DatabaseMetaData server = connection.getMetaData();
-            Object location = Arrays.asList(
-                    server.getURL(), server.getUserName(), connection.getCatalog(), connection.getSchema());
-            RequiredTable.commitIfManual(connection); // some drivers run queries for this metadata
+            DatabaseId database = DatabaseId.of(connection);
+            boolean known = leases.stream().allMatch(lease -> locationsOf(lease).containsKey(database));
+            // Some drivers send a statement for the schema.
+            Location location = known ? null : new Location(database, all.size() == 1 ? null : connection.getSchema());
+            RequiredTable.commitIfManual(connection);
             return location;
         }
     }
 
+    private Map<DatabaseId, Location> locationsOf(FencedLease lease) {
+        return takenOver.computeIfAbsent(lease, absent -> new ConcurrentHashMap<>());
+    }
+
     /**
-     * Returns whether this data source and another one use the same fence table for a lease. The lease must have been
-     * passed to {@link #takeOver} on both.
+     * Returns whether this data source and another one may use the same fence table for a lease. The lease must have
+     * been passed to {@link #takeOver} on both.
      */
     boolean sharesRowsWith(FenceTable other, FencedLease lease) {
-        return Objects.equals(takenOver.get(lease), other.takenOver.get(lease));
+        return locationsOf(lease).values().stream().anyMatch(other.locationsOf(lease)::containsValue);
     }
 }

@@ -29,6 +29,11 @@ public record LeaseScope(
     public interface Holder {
         /** Called when a transaction has committed while the client could prove that it held the lease. */
         void committed();
+
+        /** Returns whether {@code LockTemplate} has acquired the lease, which no annotation shows at startup. */
+        default boolean isTask() {
+            return false;
+        }
     }
 
     /** An invocation of an annotated method, with its arguments bound. */

@@ -17,6 +17,7 @@ import dev.baton.spring.recipes.RecipeSource;
 import dev.baton.spring.transaction.CallKind;
 import dev.baton.spring.transaction.TrackedTransaction;
 import dev.baton.spring.transaction.TransactionState;
+import dev.baton.spring.transaction.Fences;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
@@ -81,6 +82,7 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
     /** Checks an annotated method, and registers its election. */
     void add(Method method) {
         LeaderOnlyCheck.check(method);
+        Fences.require(beans);
         String name = name(method);
         if (ready.isDone()) {
             join(name);

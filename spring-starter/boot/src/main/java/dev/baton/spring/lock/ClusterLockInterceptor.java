@@ -10,6 +10,7 @@ import dev.baton.spring.intercept.ListenerLock;
 import dev.baton.spring.internal.AttributeCheck;
 import dev.baton.spring.transaction.ListenerCheck;
 import dev.baton.spring.transaction.OpenInView;
+import dev.baton.spring.transaction.Fences;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,6 +64,7 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
      */
     void check(Class<?> type, Method method) {
         OpenInView.requireExplicit(beans);
+        Fences.require(beans);
         ListenerCheck.check(beans, ClusterLock.class, type, method);
         ClusterLock lock = annotationOf(method);
         name(lock, method);

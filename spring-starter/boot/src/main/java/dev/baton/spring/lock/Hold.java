@@ -14,6 +14,7 @@ final class Hold implements LeaseScope.Holder {
     private final String path;
     private final LockHandle handle;
     private final Observation observation;
+    private final boolean task;
     private final UseCount users;
     private volatile boolean committed;
 
@@ -21,13 +22,15 @@ final class Hold implements LeaseScope.Holder {
      * Wraps a lock that has just been acquired.
      *
      * @param observation the observation that lasts while the lock is held
+     * @param task see {@link #isTask}
      * @param free releases the lock
      */
-    Hold(BatonClient client, String path, LockHandle handle, Observation observation, Runnable free) {
+    Hold(BatonClient client, String path, LockHandle handle, Observation observation, boolean task, Runnable free) {
         this.client = client;
         this.path = path;
         this.handle = handle;
         this.observation = observation;
+        this.task = task;
         this.users = new UseCount(free);
     }
 
@@ -67,6 +70,11 @@ final class Hold implements LeaseScope.Holder {
     @Override
     public void committed() {
         committed = true;
+    }
+
+    @Override
+    public boolean isTask() {
+        return task;
     }
 
     /** Throws if the lock was lost while the method ran, unless its transaction had already committed. */

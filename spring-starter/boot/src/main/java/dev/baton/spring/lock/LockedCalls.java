@@ -154,7 +154,7 @@ final class LockedCalls implements CallLocks, RecipeSource {
                 Hold hold = Hold.join(LeaseScope.current(), request.client(), path);
                 if (hold == null) {
                     request.check(kind, transaction, path);
-                    hold = acquire(request, path, startNanos);
+                    hold = acquire(request, path, startNanos, kind == CallKind.TASK);
                     parent = hold.observation();
                     acquired = true;
                 }
@@ -191,7 +191,7 @@ final class LockedCalls implements CallLocks, RecipeSource {
         }
     }
 
-    private Hold acquire(LockRequest request, String path, long startNanos) {
+    private Hold acquire(LockRequest request, String path, long startNanos, boolean task) {
         Mutex mutex = request.mutex(path);
         Observation.CheckedCallable<Optional<LockHandle>, InterruptedException> acquisition = () -> {
             if (request.timeout().isZero()) {
@@ -203,7 +203,7 @@ final class LockedCalls implements CallLocks, RecipeSource {
         try {
             LockHandle handle = active.waitFor(path, () -> observations.acquire(path, acquisition, Optional::isPresent))
                     .orElseThrow(() -> request.busy(path));
-            return hold(request.client(), path, handle, null);
+            return hold(request.client(), path, handle, null, task);
         } catch (BatonException e) {
             throw request.failed(path, e);
         } catch (InterruptedException e) {
@@ -217,10 +217,10 @@ final class LockedCalls implements CallLocks, RecipeSource {
      *
      * @param parent null for the current observation of this thread
      */
-    Hold hold(BatonClient client, String path, LockHandle handle, @Nullable Observation parent) {
+    Hold hold(BatonClient client, String path, LockHandle handle, @Nullable Observation parent, boolean task) {
         Observation observation = observations.startHold(path, handle, parent);
         active.held(path, handle, observation);
-        return new Hold(client, path, handle, observation, () -> {
+        return new Hold(client, path, handle, observation, task, () -> {
             active.released(handle);
             CompletableFuture<Void> deletion = RecipeContext.awaited(handle.releaseAsync());
             deletions.put(path, deletion);

@@ -152,7 +152,7 @@ final class ReactiveLock {
 
         private Hold acquired(String path, Optional<LockHandle> outcome, Observation wait) {
             LockObservations.endWait(wait, outcome.isPresent());
-            return locks.hold(client, path, outcome.orElseThrow(() -> request.busy(path)), parent);
+            return locks.hold(client, path, outcome.orElseThrow(() -> request.busy(path)), parent, /* task= */ false);
         }
 
         private @Nullable Hold notAcquired(String path, Throwable error, Observation wait) {

@@ -37,7 +37,7 @@ public enum CallKind {
     /** The release of a {@code LockRegistry} lock or of ShedLock's; see {@link DeferredRelease}. */
     RELEASE(DEFER, DEFER, RUN),
 
-    /** {@code @LeaderOnly}, if the fence is on and the transaction began outside the leadership. */
+    /** {@code @LeaderOnly}, if the fence table is on and the transaction began outside the leadership. */
     UNFENCED_LEADER(REFUSE, RUN, RUN),
 
     /** {@code putAfterCommit}. After the end, it waits only for a method that has joined the transaction. */

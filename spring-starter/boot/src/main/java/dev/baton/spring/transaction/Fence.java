@@ -13,16 +13,36 @@ public interface Fence {
     /** Fences off the previous holders of this thread's leases, before the transaction begins. */
     void takeOver(TransactionExecution transaction);
 
-    /** Checks the tokens in a transaction that has just begun. If that fails, it rolls the transaction back. */
-    void raise(DefaultTransactionStatus transaction);
+    /** Fences a transaction that has just begun. If that fails, it rolls the transaction back. */
+    Raised raise(DefaultTransactionStatus transaction);
 
-    /** Provides the fences. There is a bean only if the fence is enabled. */
+    /** Returns whether {@code @LeaderOnly} is refused in a transaction that began outside the leadership. */
+    default boolean refusesLateLeader() {
+        return false;
+    }
+
+    /** The fence in one transaction. */
+    interface Raised {
+        Raised NONE = new Raised() {};
+
+        /** Throws if the transaction must not commit. */
+        default void beforeCommit() {}
+
+        /** Called at least once after the transaction has ended, while it still has its connection. */
+        default void release() {}
+    }
+
+    /** Provides the fences. There is a bean only with spring-jdbc. */
+    @FunctionalInterface
     interface Factory {
         /** Returns the fence for the manager with this bean name, or null if it is not to be fenced. */
         @Nullable
         Fence fenceOf(TransactionManager manager, String name);
 
         /** Checks the configuration and prepares the tables, once all singletons exist. */
-        void initialize();
+        default void initialize() {}
+
+        /** Notes that a method relies on the fence, so that a database without one fails the startup. */
+        default void require() {}
     }
 }

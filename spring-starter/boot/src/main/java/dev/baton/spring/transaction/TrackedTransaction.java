@@ -32,6 +32,7 @@ public final class TrackedTransaction implements TransactionSynchronization {
     private final DefaultTransactionStatus status;
     private final ConfigurableBeanFactory beans;
     private final @Nullable Fence fence;
+    private final Fence.Raised raised;
 
     /** What the manager has bound to the thread, such as a connection. It unbinds that to suspend the transaction. */
     private final @Nullable Object resourceHolder;
@@ -55,11 +56,13 @@ public final class TrackedTransaction implements TransactionSynchronization {
             ConfigurableTransactionManager manager,
             DefaultTransactionStatus status,
             ConfigurableBeanFactory beans,
-            @Nullable Fence fence) {
+            @Nullable Fence fence,
+            Fence.Raised raised) {
         this.manager = manager;
         this.status = status;
         this.beans = beans;
         this.fence = fence;
+        this.raised = raised;
         this.resourceHolder = resourceHolderOf(manager);
     }
 
@@ -78,11 +81,18 @@ public final class TrackedTransaction implements TransactionSynchronization {
         }
     }
 
+    /** Lets the fence of a transaction veto its commit. */
+    static void checkFence(TransactionExecution execution) {
+        all().stream().filter(one -> one.status == execution).forEach(one -> one.raised.beforeCommit());
+    }
+
     static void forget(TransactionExecution execution, boolean committed) {
         List<TrackedTransaction> all = all();
         for (int i = 0; i < all.size(); i++) {
             if (all.get(i).status == execution) {
-                all.remove(i).committed = committed;
+                TrackedTransaction ended = all.remove(i);
+                ended.committed = committed;
+                ended.raised.release(); // in case the transaction has no callbacks
                 break;
             }
         }
@@ -189,9 +199,9 @@ public final class TrackedTransaction implements TransactionSynchronization {
         return pending.isEmpty() ? null : () -> pending.stream().allMatch(one -> one.committed);
     }
 
-    /** Returns whether the innermost fenced transaction of this thread began without the fence of a lease. */
+    /** Returns whether the innermost transaction with a fence table began without the fence of a leadership. */
     public static boolean isUnfenced(FencedLease lease) {
-        return all().stream().filter(one -> one.fence() != null).limit(1).anyMatch(one -> !one.beganUnder(lease));
+        return all().stream().filter(one -> one.fence != null && !one.isReadOnly() && one.fence.refusesLateLeader()).limit(1).anyMatch(one -> !one.beganUnder(lease));
     }
 
     /** Returns null if the transaction is read-only, or its manager has no fence. */
@@ -257,11 +267,13 @@ public final class TrackedTransaction implements TransactionSynchronization {
     @Override
     public void afterCommit() {
         ended = true;
+        raised.release();
         afterCommit.run();
     }
 
     @Override
     public void afterCompletion(int outcome) {
         ended = true;
+        raised.release();
     }
 }

@@ -139,10 +139,8 @@ public final class TransactionGuard implements BeanPostProcessor, PriorityOrdere
             }
             if (transaction instanceof DefaultTransactionStatus status && status.isNewTransaction()) {
                 // The fence goes first, so that nothing else has to be undone if it rolls the transaction back.
-                if (fence != null && !status.isReadOnly()) {
-                    fence.raise(status);
-                }
-                new TrackedTransaction(manager, status, beans, fence).begin();
+                Fence.Raised raised = fence == null ? Fence.Raised.NONE : fence.raise(status);
+                new TrackedTransaction(manager, status, beans, fence, raised).begin();
                 SecondLevelCache.bypassIfLocked();
             }
             if (TransactionSynchronizationManager.isSynchronizationActive()) {
@@ -165,6 +163,11 @@ public final class TransactionGuard implements BeanPostProcessor, PriorityOrdere
         /** Repeats the checks after the application's synchronizations and JPA's updates, which can both take long. */
         @Override
         public void beforeCommit(TransactionExecution transaction) {
+            checkLeases(transaction);
+            TrackedTransaction.checkFence(transaction);
+        }
+
+        private void checkLeases(TransactionExecution transaction) {
             if (!(transaction instanceof TransactionStatus status)
                     || !status.isNewTransaction()
                     || !TransactionSynchronizationManager.isSynchronizationActive()) {

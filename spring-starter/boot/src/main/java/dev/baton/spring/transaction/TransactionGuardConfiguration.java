@@ -20,9 +20,6 @@ public class TransactionGuardConfiguration extends PostProcessorConfiguration {
         if (beans().containsLocalBean(Fence.FACTORY_BEAN_NAME)) {
             return new TransactionGuard(beans(), beans().getBean(Fence.FACTORY_BEAN_NAME, Fence.Factory.class));
         }
-        if (environment().getProperty(Fence.ENABLED, Boolean.class, false)) {
-            AotBuild.refuseLateProperty(Fence.ENABLED, "true");
-        }
         return new TransactionGuard(beans(), null);
     }
 }

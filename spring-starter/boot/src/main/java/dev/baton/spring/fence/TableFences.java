@@ -1,5 +1,7 @@
 package dev.baton.spring.fence;
 
+import static dev.baton.spring.fence.BatonFenceProperties.MANAGERS;
+
 import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.jdbc.ManagedDataSource;
@@ -9,6 +11,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -28,23 +31,22 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionManager;
 
-/** Creates a {@link TransactionFence} for each transaction manager, and removes unused rows from the fence tables. */
-final class TransactionFences implements Fence.Factory, SmartLifecycle {
-    private static final String MANAGERS = "baton.fence.transaction-managers";
-    private static final Logger LOG = LoggerFactory.getLogger(TransactionFences.class);
+/** Creates a {@link TableFence} for each transaction manager, and removes unused rows from the fence tables. */
+final class TableFences implements Fence.Factory, SmartLifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger(TableFences.class);
     private static final long SHUTDOWN_WAIT_SECONDS = 5;
 
     private final ListableBeanFactory beans;
     private final BatonFenceProperties properties;
     private final JdbcFence fence;
 
-    /** The data sources of the fenced transaction managers, by the bean name of the manager. */
-    private final Map<String, DataSource> fenced = new ConcurrentHashMap<>();
+    /** The fenced transaction managers, by their bean names. */
+    private final Map<String, ManagedDataSource> fenced = new ConcurrentHashMap<>();
 
     private final Map<DataSource, FenceTable> tables = new ConcurrentHashMap<>();
     private volatile @Nullable ScheduledExecutorService cleaner;
 
-    TransactionFences(ListableBeanFactory beans, BatonFenceProperties properties) {
+    TableFences(ListableBeanFactory beans, BatonFenceProperties properties) {
         this.beans = beans;
         this.properties = properties;
         JdbcFence inTable = BatonConfigurationException.checked(
@@ -63,30 +65,25 @@ final class TransactionFences implements Fence.Factory, SmartLifecycle {
         }
     }
 
-    private boolean isSelected(String name) {
-        List<String> selected = properties.transactionManagers();
-        return selected.isEmpty() || selected.contains(name);
-    }
-
     @Override
     public @Nullable Fence fenceOf(TransactionManager manager, String name) {
         ManagedDataSource managed = ManagedDataSource.of(manager);
-        if (managed == null || !isSelected(name)) {
+        if (managed == null || !properties.selects(name)) {
             return null;
         }
         FenceTable table = tables.computeIfAbsent(
                 managed.source(),
                 key -> new FenceTable(
                         key, fence, properties.initializeSchema(), tables.values(), () -> locationOf(key)));
-        fenced.put(name, managed.source());
-        return new TransactionFence(managed.manager(), table);
+        fenced.put(name, managed);
+        return new TableFence(managed, table);
     }
 
     /** Names a data source if there are several, and says how to leave it out. Often only one of them needs a fence. */
     private String locationOf(DataSource source) {
         List<String> others = new ArrayList<>();
         List<String> managers = new ArrayList<>();
-        new TreeMap<>(fenced).forEach((name, used) -> (used.equals(source) ? managers : others).add(name));
+        new TreeMap<>(fenced).forEach((name, used) -> (used.source().equals(source) ? managers : others).add(name));
         if (others.isEmpty()) {
             return "";
         }
@@ -104,17 +101,9 @@ final class TransactionFences implements Fence.Factory, SmartLifecycle {
     public void initialize() {
         // This also creates the managers that are initialized lazily.
         Map<String, TransactionManager> managers = beans.getBeansOfType(TransactionManager.class);
-        for (String name : properties.transactionManagers()) {
-            if (!fenced.containsKey(name)) {
-                throw new BatonConfigurationException(
-                        MANAGERS,
-                        String.join(",", properties.transactionManagers()),
-                        "there is no JDBC or JPA transaction manager named " + name,
-                        "Use one of the transaction managers " + managers.keySet() + ".");
-            }
-        }
+        properties.requireFenced(managers, fenced.keySet());
         managers.forEach((name, manager) -> {
-            if (isSelected(name) && !fenced.containsKey(name)) {
+            if (properties.selects(name) && !fenced.containsKey(name)) {
                 reportUnfenced(name, manager);
             }
         });
@@ -126,26 +115,21 @@ final class TransactionFences implements Fence.Factory, SmartLifecycle {
                     "Configure a DataSource, or remove the property.");
         }
         OpenInView.requireExplicit(beans);
-        tables.keySet().forEach(TransactionFences::warnOfLazyRouting);
+        fenced.values().stream()
+                .map(ConnectionHandling::lazyRouterOf)
+                .filter(Objects::nonNull)
+                .distinct()
+                .forEach(TableFences::warnOfLazyRouting);
         tables.values().forEach(table -> table.schema.initializeAtStartup(beans));
     }
 
     /** Only warns, because routing to read replicas looks the same and is correct. */
-    private static void warnOfLazyRouting(DataSource source) {
-        boolean lazy = false;
-        DataSource target = source;
-        while (target instanceof DelegatingDataSource wrapper) {
-            lazy |= wrapper instanceof LazyConnectionDataSourceProxy;
-            target = wrapper.getTargetDataSource();
-        }
-        // Routers extend AbstractDataSource, but not all extend AbstractRoutingDataSource. Pools extend neither.
-        if (lazy && target instanceof AbstractDataSource && !(target instanceof AbstractDriverBasedDataSource)) {
-            LOG.warn(
-                    "the fence takes a transaction's connection before the method runs, despite the"
-                            + " LazyConnectionDataSourceProxy. If {} is routing by tenant, choose the tenant before the"
-                            + " locked call, or its rows go to the wrong database. Read replicas are not affected.",
-                    target.getClass().getName());
-        }
+    private static void warnOfLazyRouting(DataSource router) {
+        LOG.warn(
+                "the fence takes a transaction's connection before the method runs, and not at its first statement. If"
+                        + " {} is routing by tenant, choose the tenant before the locked call, or its rows go to the"
+                        + " wrong database. Read replicas are not affected.",
+                router.getClass().getName());
     }
 
     private void reportUnfenced(String name, TransactionManager manager) {

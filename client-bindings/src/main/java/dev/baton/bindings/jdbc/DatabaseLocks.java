@@ -1,0 +1,146 @@
+package dev.baton.bindings.jdbc;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * The statements with which the {@link AdvisoryFence} uses the locks of one database, on one connection. Only
+ * {@link #awaitPass} waits, and only briefly, so no timeout of the database, the driver or a pooler ends a longer wait.
+ */
+abstract sealed class DatabaseLocks permits PostgresLocks, MySqlLocks {
+    /** Has no query timeout, for which some drivers start a timer. */
+    private static final Table NO_TABLE = Table.of("fence").withTimeoutSeconds(0);
+
+    final Connection connection;
+
+    /** Where the connection is believed to lead. A pooler or a driver may have moved it since. */
+    final DatabaseId database;
+
+    DatabaseLocks(Connection connection, DatabaseId database) {
+        this.connection = connection;
+        this.database = database;
+    }
+
+    /**
+     * A lock as one transaction takes it.
+     *
+     * @param slot which of the key's {@linkplain #slots() slots} it takes
+     */
+    record Lock(long key, int slot) {}
+
+    enum Outcome {
+        GRANTED,
+        BLOCKED,
+        /** Nothing was locked, because the connection leads to another database. */
+        ELSEWHERE
+    }
+
+    /**
+     * The answer to an attempt.
+     *
+     * @param clock read after the locks were taken
+     * @param session the database's number for the connection
+     */
+    record Reply(Outcome outcome, DatabaseClock.Reading clock, long session) {}
+
+    /**
+     * A session that holds a lock.
+     *
+     * @param mark recognizes that the session is still in the way, in the statement that ends it
+     * @param description says who it is, for messages
+     * @param spared whether it must not be ended, because its commit waits for a standby
+     */
+    record Blocker(long session, String mark, String description, boolean spared) {}
+
+    @FunctionalInterface
+    interface Step<T> {
+        T run() throws SQLException;
+    }
+
+    @FunctionalInterface
+    interface Action {
+        void run() throws SQLException;
+    }
+
+    /** Returns the key of a recipe. Instances of all releases must agree on it. */
+    static long keyOf(String serverPath) {
+        return ByteBuffer.wrap(Table.sha256(serverPath.getBytes(StandardCharsets.UTF_8)))
+                .getLong();
+    }
+
+    static List<Long> keysOf(List<Lock> locks) {
+        return locks.stream().map(Lock::key).toList();
+    }
+
+    /** Returns how many transactions can share a lock, or 0 if there is no limit. */
+    abstract int slots();
+
+    /** Takes and frees a lock with an unused key. The outcome is {@code GRANTED} if the database has really locked it. */
+    abstract Reply probe(long key) throws SQLException;
+
+    /** Checks that no session holds any of the keys. Outside auto-commit mode, it may hold them until the commit. */
+    abstract Reply tryPass(List<Long> keys) throws SQLException;
+
+    /** Waits until {@link #tryPass} is worth repeating, for about a second at most. */
+    abstract void awaitPass(List<Long> keys) throws SQLException;
+
+    /**
+     * Returns whether a transaction that has just begun must pass first, which it need not on a replica.
+     *
+     * @throws java.sql.SQLFeatureNotSupportedException if it would not see the commits that it has waited for
+     */
+    abstract boolean passesInTransaction() throws SQLException;
+
+    /** Takes locks for the connection's transaction. Call {@link #release} afterwards, whatever has happened. */
+    abstract Reply tryShare(List<Lock> locks) throws SQLException;
+
+    /** Frees the locks that outlive a transaction. If that fails, it closes the physical connection. */
+    abstract void release(List<Lock> locks);
+
+    /** Returns the sessions that keep {@link #tryPass} from succeeding. */
+    abstract List<Blocker> blockersOfPass(List<Long> keys) throws SQLException;
+
+    /** Returns the sessions that keep {@link #tryShare} from succeeding. */
+    abstract List<Blocker> blockersOfShare(List<Lock> locks) throws SQLException;
+
+    /** Runs an action that lists and {@linkplain #end ends} the sessions that hold some keys. */
+    abstract void whileEnding(List<Long> keys, Action action) throws SQLException;
+
+    /** Ends a session if it is still in the way, and returns whether it was. */
+    abstract boolean end(Blocker blocker) throws SQLException;
+
+    /** Says what a database user needs to end the sessions of other users. */
+    abstract String grantToEnd();
+
+    /** Runs a step so that neither its locks nor its failure affect the connection's transaction, if there is one. */
+    abstract <T> T apart(Step<T> step) throws SQLException;
+
+    /** Runs a query for a flag that is null on another database, the clock in milliseconds, and the session. */
+    final Reply attempt(String sql, List<?> parameters) throws SQLException {
+        long sent = nowMillis();
+        return queryOne(sql, parameters, row -> {
+            Outcome outcome = row.getBoolean(1) ? Outcome.GRANTED : row.wasNull() ? Outcome.ELSEWHERE : Outcome.BLOCKED;
+            return new Reply(outcome, new DatabaseClock.Reading(sent, row.getLong(2), nowMillis()), row.getLong(3));
+        });
+    }
+
+    private static long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    final <T> T queryOne(String sql, List<?> parameters, Table.RowMapper<T> mapper) throws SQLException {
+        return query(sql, parameters, mapper).get(0);
+    }
+
+    final <T> List<T> query(String sql, List<?> parameters, Table.RowMapper<T> mapper) throws SQLException {
+        return NO_TABLE.query(connection, sql, mapper, parameters.toArray());
+    }
+}

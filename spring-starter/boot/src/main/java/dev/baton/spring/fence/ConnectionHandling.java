@@ -1,0 +1,72 @@
+package dev.baton.spring.fence;
+
+import dev.baton.spring.jdbc.ManagedDataSource;
+import dev.baton.spring.transaction.Transactions;
+import jakarta.persistence.EntityManagerFactory;
+import java.sql.SQLException;
+import java.util.Locale;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.AbstractDataSource;
+import org.springframework.jdbc.datasource.AbstractDriverBasedDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.ResourceTransactionManager;
+
+/** Finds out, without connecting, when a transaction manager gets its connections and when it returns them. */
+final class ConnectionHandling {
+    private ConnectionHandling() {}
+
+    /** Returns why the default fence cannot use a manager's connections, or null if it can, or the manager has none. */
+    static @Nullable String problemOf(TransactionManager manager, @Nullable ManagedDataSource managed) {
+        if (manager instanceof JtaTransactionManager) {
+            return "JTA does not show which connections a transaction uses";
+        }
+        if (managed == null) {
+            return jpaSetting(manager, "") == null ? null : "its EntityManagerFactory has no DataSource";
+        }
+        DataSource router = lazyRouterOf(managed);
+        return router == null
+                ? null
+                : router.getClass().getName() + " chooses the database only at the first statement, but the fence needs"
+                        + " the connection before the method runs. Choose the database before the transaction, and"
+                        + " get connections without delay";
+    }
+
+    /** Returns the router, if a manager has one that it asks only at the first statement of a transaction. */
+    static @Nullable DataSource lazyRouterOf(ManagedDataSource managed) {
+        LazyConnectionDataSourceProxy lazy = unwrap(managed.source(), LazyConnectionDataSourceProxy.class);
+        boolean delayed =
+                "true".equals(jpaSetting(managed.manager(), "hibernate.connection.provider_disables_autocommit"));
+        DataSource target = lazy != null ? lazy.getTargetDataSource() : delayed ? managed.source() : null;
+        // Routers extend AbstractDataSource, but not all extend AbstractRoutingDataSource. Pools extend neither.
+        DataSource found = unwrap(target, AbstractDataSource.class);
+        return found instanceof AbstractDriverBasedDataSource ? null : found;
+    }
+
+    private static <T> @Nullable T unwrap(@Nullable DataSource source, Class<T> type) {
+        try {
+            return source != null && source.isWrapperFor(type) ? source.unwrap(type) : null;
+        } catch (SQLException | RuntimeException e) {
+            return null; // a router asks its current target, and may have none
+        }
+    }
+
+    /** Returns whether a transaction still has its connection after the commit. Spring configures Hibernate so. */
+    static boolean keepsConnectionAfterCommit(TransactionManager manager) {
+        String mode = jpaSetting(manager, "hibernate.connection.handling_mode");
+        return mode == null || mode.endsWith("hold");
+    }
+
+    /** Returns a setting in lower case: empty if it is not set, and null if the manager is not one for JPA. */
+    private static @Nullable String jpaSetting(TransactionManager manager, String name) {
+        if (Transactions.hasJpa()
+                && manager instanceof ResourceTransactionManager single
+                && single.getResourceFactory() instanceof EntityManagerFactory factory) {
+            return String.valueOf(factory.getProperties().getOrDefault(name, ""))
+                    .toLowerCase(Locale.ROOT);
+        }
+        return null;
+    }
+}

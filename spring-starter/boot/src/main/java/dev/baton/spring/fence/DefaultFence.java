@@ -1,0 +1,114 @@
+package dev.baton.spring.fence;
+
+import dev.baton.bindings.jdbc.AdvisoryFence;
+import dev.baton.recipes.FencedLease;
+import dev.baton.spring.annotation.TestLease;
+import dev.baton.spring.intercept.LeaseScope;
+import dev.baton.spring.jdbc.ManagedDataSource;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+
+/** Applies the {@link AdvisoryFence} to the transactions of one manager. Thread-safe. */
+final class DefaultFence extends ManagerFence {
+    /** The URLs of H2, HSQLDB, Derby, SQLite and DuckDB, unless they name a server. */
+    private static final Pattern EMBEDDED =
+            Pattern.compile("jdbc:(h2:(?!tcp:|ssl:)|hsqldb:(?!hsql|http)|derby:(?!//)|sqlite:|duckdb:)");
+
+    private static final Set<String> WITH_SESSION_LOCKS = Set.of("MySQL", "MariaDB");
+
+    private final DefaultFences fences;
+    private final AdvisoryFence fence;
+    private final String name;
+    private final boolean keepsConnection;
+
+    /** Whether a database has turned out to have no fence. Leases that do not require one then go without. */
+    private volatile boolean unsupported;
+
+    DefaultFence(DefaultFences fences, AdvisoryFence fence, String name, ManagedDataSource managed) {
+        super(managed);
+        this.fences = fences;
+        this.fence = fence;
+        this.name = name;
+        this.keepsConnection = ConnectionHandling.keepsConnectionAfterCommit(managed.manager());
+    }
+
+    @Override
+    List<FencedLease> leases() {
+        return unsupported && !fences.isRequiredIn(LeaseScope.current()) ? List.of() : realLeases();
+    }
+
+    static List<FencedLease> realLeases() {
+        List<FencedLease> leases = LeaseScope.leases(LeaseScope.current());
+        leases.removeIf(TestLease.class::isInstance);
+        return leases;
+    }
+
+    /** Checks the database at startup. */
+    void check() throws SQLException {
+        Connection connection = source.getConnection();
+        try {
+            if (needsFence(connection)) {
+                fence.check(connection);
+            }
+        } finally {
+            DataSourceUtils.doCloseConnection(connection, source);
+        }
+    }
+
+    @Override
+    void takeOver(DataSource connections, List<FencedLease> leases, boolean readOnly) throws SQLException {
+        Connection connection = connections.getConnection();
+        try {
+            if (needsFence(connection)) {
+                fence.pass(connection, leases);
+            }
+        } catch (SQLFeatureNotSupportedException e) {
+            goWithout(e);
+        } finally {
+            DataSourceUtils.doCloseConnection(connection, connections);
+        }
+    }
+
+    @Override
+    Raised raise(List<FencedLease> leases, boolean readOnly) throws SQLException {
+        try {
+            Connection connection = connection();
+            if (needsFence(connection)) {
+                return new Shared(fence.raise(connection, leases, readOnly));
+            }
+        } catch (SQLFeatureNotSupportedException e) {
+            goWithout(e);
+        }
+        return Raised.NONE;
+    }
+
+    private record Shared(AdvisoryFence.Share share) implements Raised {
+        @Override
+        public void release() {
+            share.release();
+        }
+    }
+
+    /** Returns false for an embedded database, which no other instance uses. */
+    private boolean needsFence(Connection connection) throws SQLException {
+        DatabaseMetaData database = connection.getMetaData();
+        if (!keepsConnection && WITH_SESSION_LOCKS.contains(database.getDatabaseProductName())) {
+            throw new SQLFeatureNotSupportedException("the JPA provider returns its connection at the commit, before"
+                    + " Baton can release the database's lock. Hibernate keeps it unless"
+                    + " hibernate.connection.handling_mode is set");
+        }
+        return !EMBEDDED.matcher(String.valueOf(database.getURL())).lookingAt();
+    }
+
+    private void goWithout(SQLFeatureNotSupportedException problem) {
+        fences.refuseIfRequired(name, String.valueOf(problem.getMessage()), problem);
+        unsupported = true;
+    }
+}
