@@ -204,7 +204,8 @@ public final class AdvisoryFence {
         try {
             Reply reply = locks.probe(ThreadLocalRandom.current().nextLong());
             if (reply.outcome() == Outcome.BLOCKED) {
-                throw new SQLFeatureNotSupportedException("the database has functions for locks, but they lock nothing");
+                throw new SQLFeatureNotSupportedException(
+                        "the database has functions for locks, but they lock nothing");
             }
             return reply;
         } catch (SQLException e) {

@@ -10,8 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One pass or one transaction of the {@link AdvisoryFence}, which explains the steps. Confined to its thread. */
 final class FenceCall {

@@ -6,7 +6,6 @@ import dev.baton.bindings.jdbc.DatabaseLocks.Blocker;
 import dev.baton.bindings.jdbc.DatabaseLocks.Step;
 import dev.baton.client.internal.Durations;
 import dev.baton.recipes.DistributedLease;
-import dev.baton.recipes.ExclusiveHold;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;

@@ -70,8 +70,8 @@ final class MySqlLocks extends DatabaseLocks {
 
     private Reply attemptAt(String locking, List<String> names) throws SQLException {
         // NOW() would be the time at which the statement began.
-        String sql = "SELECT CASE WHEN " + SERVER + " = ? AND IFNULL(DATABASE(), '') = ? THEN IFNULL("
-                + locking + ", 0) END, CAST(UNIX_TIMESTAMP(SYSDATE(3)) * 1000 AS SIGNED), CONNECTION_ID()";
+        String sql = "SELECT CASE WHEN " + SERVER + " = ? AND IFNULL(DATABASE(), '') = ? THEN IFNULL(" + locking
+                + ", 0) END, CAST(UNIX_TIMESTAMP(SYSDATE(3)) * 1000 AS SIGNED), CONNECTION_ID()";
         List<String> parameters = new ArrayList<>(List.of(database.server(), database.catalog()));
         parameters.addAll(names);
         return attempt(sql, parameters);
@@ -104,7 +104,8 @@ final class MySqlLocks extends DatabaseLocks {
     void awaitPass(List<Long> keys) throws SQLException {
         List<String> names = allNames(keys);
         Map<String, Long> holders = holdersOf(names);
-        List<String> first = names.stream().filter(holders::containsKey).limit(1).toList();
+        List<String> first =
+                names.stream().filter(holders::containsKey).limit(1).toList();
         if (first.isEmpty()) {
             return;
         }
@@ -176,10 +177,11 @@ final class MySqlLocks extends DatabaseLocks {
         Map<String, Long> holders = holdersOf(names);
         Map<Long, String> details = new HashMap<>();
         query("SHOW PROCESSLIST", List.of(), row -> {
-            String state = row.getString("State") == null ? "" : row.getString("State");
-            String who = "user " + row.getString("User") + " at " + row.getString("Host");
-            return Map.entry(row.getLong("Id"), " (" + who + (state.isEmpty() ? "" : ", " + state) + ")");
-        }).forEach(session -> details.put(session.getKey(), session.getValue()));
+                    String state = row.getString("State") == null ? "" : row.getString("State");
+                    String who = "user " + row.getString("User") + " at " + row.getString("Host");
+                    return Map.entry(row.getLong("Id"), " (" + who + (state.isEmpty() ? "" : ", " + state) + ")");
+                })
+                .forEach(session -> details.put(session.getKey(), session.getValue()));
         for (String name : names) {
             Long session = holders.get(name);
             if (session != null) {

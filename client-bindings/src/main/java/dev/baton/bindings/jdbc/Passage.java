@@ -40,7 +40,9 @@ final class Passage {
                 .map(hold -> DatabaseLocks.keyOf(hold.serverPath()))
                 .toList();
         freeSlots = new ArrayBlockingQueue<>(
-                Math.max(1, slots), /* fair= */ true, IntStream.range(0, slots).boxed().toList());
+                Math.max(1, slots),
+                /* fair= */ true,
+                IntStream.range(0, slots).boxed().toList());
     }
 
     static Passage of(DistributedLease lease, DatabaseLocks locks) {

@@ -18,20 +18,12 @@ import org.springframework.transaction.support.ResourceTransactionManager;
 final class ConnectionHandling {
     private ConnectionHandling() {}
 
-    /** Returns why the default fence cannot use a manager's connections, or null if it can, or the manager has none. */
-    static @Nullable String problemOf(TransactionManager manager, @Nullable ManagedDataSource managed) {
+    /** Returns why a manager without a data source cannot be fenced, or null if it has nothing to do with JDBC. */
+    static @Nullable String problemWithoutDataSource(TransactionManager manager) {
         if (manager instanceof JtaTransactionManager) {
             return "JTA does not show which connections a transaction uses";
         }
-        if (managed == null) {
-            return jpaSetting(manager, "") == null ? null : "its EntityManagerFactory has no DataSource";
-        }
-        DataSource router = lazyRouterOf(managed);
-        return router == null
-                ? null
-                : router.getClass().getName() + " chooses the database only at the first statement, but the fence needs"
-                        + " the connection before the method runs. Choose the database before the transaction, and"
-                        + " get connections without delay";
+        return jpaSetting(manager, "") == null ? null : "its EntityManagerFactory has no DataSource";
     }
 
     /** Returns the router, if a manager has one that it asks only at the first statement of a transaction. */

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Applies the {@link AdvisoryFence} to the transactions of one manager. Thread-safe. */
 final class DefaultFence extends ManagerFence {
@@ -26,7 +28,11 @@ final class DefaultFence extends ManagerFence {
     private final DefaultFences fences;
     private final AdvisoryFence fence;
     private final String name;
-    private final boolean keepsConnection;
+
+    /** Looked up at the first use, because that waits for an entity manager factory that starts in the background. */
+    private final SingletonSupplier<Handling> handling;
+
+    private record Handling(@Nullable DataSource lazyRouter, boolean keepsConnection) {}
 
     /** Whether a database has turned out to have no fence. Leases that do not require one then go without. */
     private volatile boolean unsupported;
@@ -36,7 +42,8 @@ final class DefaultFence extends ManagerFence {
         this.fences = fences;
         this.fence = fence;
         this.name = name;
-        this.keepsConnection = ConnectionHandling.keepsConnectionAfterCommit(managed.manager());
+        this.handling = SingletonSupplier.of(() -> new Handling(
+                ConnectionHandling.lazyRouterOf(managed), ConnectionHandling.keepsConnectionAfterCommit(manager)));
     }
 
     @Override
@@ -52,25 +59,36 @@ final class DefaultFence extends ManagerFence {
 
     /** Checks the database at startup. */
     void check() throws SQLException {
-        Connection connection = source.getConnection();
-        try {
-            if (needsFence(connection)) {
-                fence.check(connection);
-            }
-        } finally {
-            DataSourceUtils.doCloseConnection(connection, source);
-        }
+        onConnection(source, fence::check);
     }
 
     @Override
     void takeOver(DataSource connections, List<FencedLease> leases, boolean readOnly) throws SQLException {
+        try {
+            onConnection(connections, connection -> fence.pass(connection, leases));
+        } catch (SQLFeatureNotSupportedException e) {
+            goWithout(e);
+        }
+    }
+
+    @FunctionalInterface
+    private interface Use {
+        void accept(Connection connection) throws SQLException;
+    }
+
+    private void onConnection(DataSource connections, Use use) throws SQLException {
+        DataSource router = handling.obtain().lazyRouter();
+        if (router != null) {
+            throw new SQLFeatureNotSupportedException(router.getClass().getName() + " chooses the database only at the"
+                    + " first statement, but the fence needs the connection before the method runs. Choose the database"
+                    + " before the transaction begins, without a LazyConnectionDataSourceProxy or Hibernate's"
+                    + " provider_disables_autocommit");
+        }
         Connection connection = connections.getConnection();
         try {
             if (needsFence(connection)) {
-                fence.pass(connection, leases);
+                use.accept(connection);
             }
-        } catch (SQLFeatureNotSupportedException e) {
-            goWithout(e);
         } finally {
             DataSourceUtils.doCloseConnection(connection, connections);
         }
@@ -99,7 +117,7 @@ final class DefaultFence extends ManagerFence {
     /** Returns false for an embedded database, which no other instance uses. */
     private boolean needsFence(Connection connection) throws SQLException {
         DatabaseMetaData database = connection.getMetaData();
-        if (!keepsConnection && WITH_SESSION_LOCKS.contains(database.getDatabaseProductName())) {
+        if (!handling.obtain().keepsConnection() && WITH_SESSION_LOCKS.contains(database.getDatabaseProductName())) {
             throw new SQLFeatureNotSupportedException("the JPA provider returns its connection at the commit, before"
                     + " Baton can release the database's lock. Hibernate keeps it unless"
                     + " hibernate.connection.handling_mode is set");

@@ -65,17 +65,17 @@ final class DefaultFences implements Fence.Factory {
             return null;
         }
         ManagedDataSource managed = ManagedDataSource.of(manager);
-        String problem = ConnectionHandling.problemOf(manager, managed);
-        Fence created = problem != null
-                ? new Unfenceable(this, name, problem)
-                : managed == null ? null : new DefaultFence(this, fence, name, managed);
+        String problem = managed == null ? ConnectionHandling.problemWithoutDataSource(manager) : null;
+        Fence created = managed != null
+                ? new DefaultFence(this, fence, name, managed)
+                : problem == null ? null : new Unfenceable(this, name, problem);
         if (created != null) {
             fences.put(name, created);
         }
         return created;
     }
 
-    /** Stands in for the fence of a manager whose connections it must not touch. */
+    /** Stands in for the fence of a manager whose connections are out of reach. */
     private record Unfenceable(DefaultFences fences, String name, String problem) implements Fence {
         @Override
         public void takeOver(TransactionExecution transaction) {

@@ -31,6 +31,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import org.springframework.util.function.ThrowingConsumer;
+import org.springframework.util.function.ThrowingFunction;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +50,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -74,27 +78,38 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.function.ThrowingSupplier;
 
-/** Checks automatic fencing with two instances of an application. Each subclass provides a database. */
+/** Checks automatic fencing with two instances of an application. Subclasses choose the fence and the database. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class FenceSuite {
-    private static final int INITIAL_STOCK = 10;
+    static final int INITIAL_STOCK = 10;
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private Path directory;
-    private HikariDataSource pool;
-    private DataSource source;
     private EntityManagerFactory entities;
-    private EmbeddedBaton server;
 
+    String url;
+    HikariDataSource pool;
+    PausableDataSource source;
+
+    /** Another tenant's database on the same server. */
+    HikariDataSource otherDatabase;
+
+    EmbeddedBaton server;
     JdbcTemplate database;
     Instance first;
     Instance second;
 
+    /** Prepares each connection of the two holders in a race, as the settings of their pool would. */
+    ThrowingConsumer<Connection> poolSettings;
+
+    /** Returns the value of {@code baton.fence.enabled}, or null to leave it unset. */
+    abstract String kind();
+
     /** Starts the database and returns its URL. Aborts the test if the server is not installed. */
     abstract String startDatabase(Path dir) throws Exception;
 
-    /** Returns whether some transaction waits for a row lock. */
+    /** Returns whether some transaction waits for a lock. */
     abstract boolean hasWaiter();
 
     <T extends AutoCloseable> T closeAtEnd(T resource) {
@@ -114,7 +129,7 @@ abstract class FenceSuite {
     @BeforeEach
     void startOnce() throws Exception {
         if (second == null) {
-            String url = startDatabase(directory);
+            url = startDatabase(directory);
             pool = closeAtEnd(new HikariDataSource());
             pool.setJdbcUrl(url);
             pool.setMinimumIdle(0);
@@ -122,32 +137,36 @@ abstract class FenceSuite {
             database = new JdbcTemplate(source);
             database.execute("create table stock (name varchar(20) primary key, quantity int, token bigint)");
             database.update("insert into stock values ('tea', 0, 0)");
-            entities = closeAtEnd(entityManagerFactory());
+            if (!url.startsWith("jdbc:h2:")) {
+                database.execute("create database other");
+            }
+            otherDatabase = closeAtEnd(new HikariDataSource());
+            otherDatabase.setJdbcUrl(url.replaceFirst("(shop|postgres|fence)(?=[?;])", "other"));
+            otherDatabase.setMinimumIdle(0);
+            entities = closeAtEnd(entitiesOf(source, Map.of()));
             server = closeAtEnd(EmbeddedBaton.start());
-            first = start(true);
-            second = start(true);
+            first = start(kind(), List.of());
+            second = start(kind(), List.of());
         }
         database.update("update stock set quantity = ?", INITIAL_STOCK);
-        database.update("delete from baton_fence");
+        poolSettings = connection -> {};
     }
 
-    private EntityManagerFactory entityManagerFactory() {
+    static EntityManagerFactory entitiesOf(DataSource source, Map<String, ?> settings) {
         LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
         factory.setDataSource(source);
         factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+        factory.setJpaPropertyMap(settings);
         factory.setManagedTypes(PersistenceManagedTypes.of(Shop.Item.class.getName()));
         factory.afterPropertiesSet();
         return factory.getObject();
     }
 
-    private Instance start(boolean fenced) {
-        return start(fenced, List.of());
-    }
-
-    Instance start(boolean fenced, List<Class<?>> moreBeans, String... properties) {
+    Instance start(String kind, List<Class<?>> moreBeans, String... properties) {
         return new Instance(closeAtEnd(new SpringApplicationBuilder(Shop.class)
                 .sources(moreBeans.toArray(Class<?>[]::new))
                 .properties(properties)
+                .properties(kind == null ? Map.of() : Map.of("baton.fence.enabled", kind))
                 .web(WebApplicationType.NONE)
                 .bannerMode(Banner.Mode.OFF)
                 .initializers(context -> {
@@ -159,7 +178,6 @@ abstract class FenceSuite {
                         "--baton.scope=shop",
                         "--baton.startup=wait",
                         "--baton.startup-timeout=60s",
-                        "--baton.fence.enabled=" + fenced,
                         "--baton.fence.initialize-schema=always")));
     }
 
@@ -198,20 +216,12 @@ abstract class FenceSuite {
         READ_ONLY_THEN_WRITE,
         /** Writes in a nested transaction. The database aborts the outer one during the pause. */
         REQUIRES_NEW,
+        /** Begins with a transaction in another database behind the same router, as on a replica or for a tenant. */
+        SECOND_TENANT,
+        /** The router chooses the database only as the transaction begins. */
+        LATE_ROUTE,
         /** Uses a hand-written fence, which is safe even without the automatic one. */
         TOKEN_COLUMN
-    }
-
-    @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "TOKEN_COLUMN")
-    void noUpdateIsLostWhereverTheHolderPauses(Style style) throws Exception {
-        assertThat(pointsThatLoseAnUpdate(first, second, style, false)).isEmpty();
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"JDBC", "READ_ONLY_THEN_WRITE"})
-    void noUpdateIsLostIfTheTableIsCleanedUpAllTheTime(Style style) throws Exception {
-        assertThat(pointsThatLoseAnUpdate(first, second, style, true)).isEmpty();
     }
 
     @Test
@@ -249,23 +259,26 @@ abstract class FenceSuite {
         }
     }
 
-    @Test
-    void withoutTheFenceOnlyTheHandWrittenPatternLosesNoUpdate() throws Exception {
-        Instance one = start(false);
-        Instance other = start(false);
-        for (Style style : Style.values()) {
-            List<Integer> losing = pointsThatLoseAnUpdate(one, other, style, false);
-            assertThat(losing.isEmpty()).as("%s loses at %s", style, losing).isEqualTo(style == Style.TOKEN_COLUMN);
-        }
+    /** How a paused holder loses its lock. */
+    interface Loss {
+        /** Returns what ends the pause of the holder's client, if that was paused too. */
+        AutoCloseable take(Instance holder, FencedLease lease);
     }
 
-    private List<Integer> pointsThatLoseAnUpdate(Instance holder, Instance successor, Style style, boolean cleanUp)
+    /** Pauses the client too, so that it never learns that it has lost the lock and only the fence can stop its update. */
+    AutoCloseable revokeSilently(Instance holder, FencedLease lease) {
+        ClientPause pause = ClientPause.of(holder.client());
+        revokeLock();
+        return pause;
+    }
+
+    List<Integer> pointsThatLoseAnUpdate(Instance holder, Instance successor, Style style, Loss loss, Executable cleanUp)
             throws Exception {
         List<Integer> losing = new ArrayList<>();
         int point = 1;
         for (; ; point++) {
             database.update("update stock set quantity = ?", INITIAL_STOCK);
-            int confirmed = race(holder, successor, style, point, cleanUp);
+            int confirmed = race(holder, successor, style, point, loss, cleanUp);
             if (confirmed == 0) {
                 break;
             }
@@ -284,17 +297,15 @@ abstract class FenceSuite {
      *
      * @return the number of confirmed sales, or 0 if the update finishes before reaching that point
      */
-    private int race(Instance holder, Instance successor, Style style, int point, boolean cleanUp) throws Exception {
-        removeRowsIf(cleanUp);
-        CompletableFuture<ClientPause> paused = new CompletableFuture<>();
+    private int race(Instance holder, Instance successor, Style style, int point, Loss loss, Executable cleanUp) throws Exception {
+        assertThatNoException().isThrownBy(cleanUp::execute);
+        CompletableFuture<FencedLease> paused = new CompletableFuture<>();
         CompletableFuture<Void> resume = new CompletableFuture<>();
         AtomicInteger passed = new AtomicInteger();
         Sale former = new Sale(holder, style, () -> {});
         former.start(() -> {
             if (passed.incrementAndGet() == point) {
-                // Pause the client too, so that it never learns that it has lost the lock and only the fence can stop
-                // its update.
-                paused.complete(ClientPause.of(holder.client()));
+                paused.complete(CurrentLease.get());
                 resume.join();
             }
         });
@@ -310,12 +321,11 @@ abstract class FenceSuite {
             hasRead.complete(null);
             mayWrite.join();
         });
-        try (ClientPause pause = paused.join()) {
-            former.abortOuterTransaction();
-            revokeLock();
+        former.abortOuterTransaction();
+        try (AutoCloseable pause = loss.take(holder, paused.join())) {
             current.start(() -> {});
             until(() -> hasRead.isDone() || current.done.isDone() || hasWaiter());
-            removeRowsIf(cleanUp);
+            assertThatNoException().isThrownBy(cleanUp::execute);
             resume.complete(null);
             until(() -> {
                 if (former.asksTheEnsemble()) {
@@ -334,36 +344,6 @@ abstract class FenceSuite {
             assertThat(failure).as("at point %d", point).isInstanceOf(LockLostException.class);
         }
         return former.confirmed ? 2 : 1;
-    }
-
-    private void removeRowsIf(boolean cleanUp) throws SQLException {
-        if (cleanUp) {
-            removeAllUnusedRows();
-        }
-    }
-
-    /** Runs the cleanup as it would run years from now, by moving the cutoff in its query. */
-    void removeAllUnusedRows() throws SQLException {
-        DataSource later = new DelegatingDataSource(source) {
-            @Override
-            public Connection getConnection() throws SQLException {
-                ProxyFactory proxy = new ProxyFactory(super.getConnection());
-                proxy.addAdvice((MethodBeforeAdvice) (method, arguments, target) -> {
-                    if (method.getName().equals("prepareStatement")) {
-                        arguments[0] = ((String) arguments[0]).replace("used_at <= ?", "used_at <= ? + 86400000000");
-                    }
-                });
-                return (Connection) proxy.getProxy();
-            }
-        };
-        JdbcFence.DEFAULT.removeUnused(later, Duration.ofHours(1));
-    }
-
-    @Test
-    void theCleanUpRemovesRowsThatAreNotInUse() throws SQLException {
-        first.stock().sellWithJdbc(() -> {});
-        removeAllUnusedRows();
-        assertThat(count("select count(*) from baton_fence")).isZero();
     }
 
     /** Deletes the holder's znode, as the expiry of its session does. */
@@ -394,6 +374,7 @@ abstract class FenceSuite {
         void start(Runnable atEachPoint) {
             thread = new Thread(() -> {
                 PausableDataSource.AT_EACH_POINT.set(atEachPoint);
+                PausableDataSource.SETTINGS.set(poolSettings);
                 try {
                     sell();
                     confirmed = true;
@@ -418,6 +399,16 @@ abstract class FenceSuite {
                             .withTimeout(Duration.ofSeconds(60))
                             .run("stock", () -> stock.sellWithoutLock(afterRead));
                 case READ_ONLY_THEN_WRITE -> stock.locked(this::sellInTwoTransactions);
+                case SECOND_TENANT ->
+                    stock.locked(() -> {
+                        PausableDataSource.routed(
+                                otherDatabase, () -> instance.transactions("jdbc").execute(status -> null));
+                        sellInTwoTransactions();
+                    });
+                case LATE_ROUTE -> {
+                    PausableDataSource.NEXT_ROUTE.set(otherDatabase);
+                    stock.sellWithJdbc(afterRead);
+                }
                 case REQUIRES_NEW -> stock.locked(this::sellInNestedTransaction);
             }
         }
@@ -509,52 +500,6 @@ abstract class FenceSuite {
     }
 
     @ParameterizedTest
-    @CsvSource({"LOCK, jdbc, false", "LOCK, jdbc, true", "LOCK, jpa, false", "QUEUE_ITEM, jdbc, false"})
-    void aFormerHolderStaysFencedOffIfTheFirstTransactionRollsBack(Recipe recipe, String manager, boolean cleanUp)
-            throws SQLException {
-        TransactionTemplate transactions = first.transactions(manager);
-        Supplier<FencedLease> holders = holdersOf(recipe);
-        FencedLease former = holders.get();
-        under(former, transactions, status -> quantity());
-        FencedLease idle = holders.get(); // its token is newer than the table's, too
-        FencedLease current = holders.get();
-        removeRowsIf(cleanUp);
-
-        int read = under(current, transactions, status -> {
-            status.setRollbackOnly();
-            return quantity();
-        });
-
-        for (FencedLease stale : List.of(former, idle)) {
-            assertThatThrownBy(() -> under(stale, transactions, status -> sellOne()))
-                    .isInstanceOf(LockLostException.class);
-        }
-        // The rollback must not make the holder depend on the ensemble again.
-        ClientPause pause = ClientPause.of(first.client());
-        try (pause) {
-            under(current, transactions, status -> write(read - 1));
-        }
-        assertThat(quantity()).isEqualTo(INITIAL_STOCK - 1);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void aFormerHolderCannotOverwriteANestedTransactionWhoseOuterOneRollsBack(Recipe recipe) {
-        TransactionTemplate transactions = first.transactions("jdbc");
-        Supplier<FencedLease> holders = holdersOf(recipe);
-        FencedLease former = holders.get();
-        int read = under(former, transactions, status -> quantity());
-
-        under(holders.get(), transactions, outer -> {
-            outer.setRollbackOnly();
-            return transactions.execute(nested -> sellOne());
-        });
-
-        assertThatThrownBy(() -> under(former, transactions, status -> write(read - 1)))
-                .isInstanceOf(LockLostException.class);
-    }
-
-    @ParameterizedTest
     @EnumSource
     void aSuccessorWaitsForTheNestedTransactionOfAFormerHolder(Recipe recipe) {
         TransactionTemplate transactions = first.transactions("jdbc");
@@ -584,7 +529,7 @@ abstract class FenceSuite {
     }
 
     /** Sells an item in the current transaction. The successor begins its own sale between the read and the write. */
-    private CompletableFuture<Integer> sellWhileASuccessorBegins(Supplier<FencedLease> holders) {
+    CompletableFuture<Integer> sellWhileASuccessorBegins(Supplier<FencedLease> holders) {
         FencedLease successor = inAnotherThread(holders::get);
         TransactionTemplate transactions = second.transactions("jdbc");
         transactions.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
@@ -594,21 +539,6 @@ abstract class FenceSuite {
         until(() -> sale.isDone() || hasWaiter());
         write(read - 1);
         return sale;
-    }
-
-    @Test
-    void serializableTransactionsThatRaiseNewFencesDoNotConflict() throws SQLException {
-        try (Connection one = source.getConnection();
-                Connection other = source.getConnection()) {
-            for (Connection connection : List.of(one, other)) {
-                connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
-                connection.setAutoCommit(false);
-                JdbcFence.DEFAULT.raise(connection, holdersOf(Recipe.LOCK).get());
-            }
-            other.commit();
-            one.commit();
-        }
-        assertThat(rows()).isEqualTo(2);
     }
 
     @ParameterizedTest
@@ -621,28 +551,6 @@ abstract class FenceSuite {
                     transactions.executeWithoutResult(inner -> write(2));
                 })));
         assertThat(quantity()).isEqualTo(2);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"jdbc", "jpa"})
-    void aRejectedTransactionIsRolledBackAndTheOuterOneResumes(String manager) {
-        TransactionTemplate transactions = first.transactions(manager);
-        first.stock().locked(() -> {
-            transactions.executeWithoutResult(outer -> transactions.executeWithoutResult(inner -> {}));
-            database.update("update baton_fence set token = ? where nesting = 1", Long.MAX_VALUE);
-            transactions.executeWithoutResult(outer -> {
-                assertThatThrownBy(() -> transactions.executeWithoutResult(inner -> write(1)))
-                        .isInstanceOf(TokensRestartedException.class);
-                write(2);
-            });
-            database.update("update baton_fence set token = ?", Long.MAX_VALUE);
-            assertThatThrownBy(() -> transactions.executeWithoutResult(status -> write(3)))
-                    .isInstanceOf(TokensRestartedException.class);
-        });
-        assertThat(quantity()).isEqualTo(2);
-        assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
-        // Poll, because the fence table's background cleanup may still be using a connection.
-        until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 0);
     }
 
     @Test
@@ -675,7 +583,7 @@ abstract class FenceSuite {
         openInView(open -> {
             assertThatThrownBy(() -> first.stock().locked(() -> {
                         open.find(Shop.Item.class, "tea").quantity--;
-                        revokeLock();
+                        ((LockHandle) CurrentLease.get()).release();
                         transactions.executeWithoutResult(save -> {});
                     }))
                     .isInstanceOf(LockLostException.class);
@@ -709,46 +617,6 @@ abstract class FenceSuite {
         assertThat(quantity()).isEqualTo(1);
     }
 
-    @Test
-    void aHolderThatResumesAfterItsRowWasRemovedIsRejected() {
-        TransactionTemplate transactions = first.transactions("jdbc");
-        assertThatThrownBy(() -> first.stock().locked(() -> {
-                    int quantity = transactions.execute(status -> quantity());
-                    inAnotherThread(() -> {
-                        revokeLock();
-                        second.stock().sellWithJdbc(() -> {});
-                        removeRowsIf(true);
-                        return null;
-                    });
-                    assertThat(rows()).isZero();
-                    transactions.executeWithoutResult(status -> write(quantity - 5));
-                }))
-                .isInstanceOf(LockLostException.class)
-                .hasMessageContaining("is stale: its znode no longer exists");
-        assertThat(quantity()).isEqualTo(INITIAL_STOCK - 1);
-    }
-
-    /**
-     * An open transaction must not block other keys, despite InnoDB's gap locks, collations that ignore case, and paths
-     * that are longer than a column.
-     */
-    @Test
-    void anOpenTransactionBlocksNeitherOtherKeysNorTheCleanUp() {
-        TransactionTemplate transactions = first.transactions("jdbc");
-        first.stock()
-                .withItem(
-                        "tea",
-                        () -> transactions.execute(open -> inAnotherThread(() -> {
-                            for (String item : List.of("TEA", "tea ", "茶", "x".repeat(600) + 1, "x".repeat(600) + 2)) {
-                                first.stock().withItem(item, () -> transactions.execute(status -> CurrentLease.get()));
-                            }
-                            assertThat(rows()).isEqualTo(6);
-                            removeRowsIf(true);
-                            assertThat(rows()).isEqualTo(1);
-                            return null;
-                        })));
-    }
-
     static <T> T inAnotherThread(Callable<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
         new Thread(() -> {
@@ -762,7 +630,7 @@ abstract class FenceSuite {
         return result.join();
     }
 
-    private static void until(Callable<Boolean> condition) {
+    static void until(Callable<Boolean> condition) {
         await().pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(3))
@@ -778,15 +646,11 @@ abstract class FenceSuite {
         return count("select quantity from stock");
     }
 
-    private int rows() {
-        return count("select count(*) from baton_fence");
-    }
-
-    private int sellOne() {
+    int sellOne() {
         return write(quantity() - 1);
     }
 
-    private int write(int quantity) {
+    int write(int quantity) {
         return database.update("update stock set quantity = ?", quantity);
     }
 }

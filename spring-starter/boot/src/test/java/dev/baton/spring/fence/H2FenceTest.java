@@ -2,7 +2,7 @@ package dev.baton.spring.fence;
 
 import java.nio.file.Path;
 
-class H2FenceTest extends FenceSuite {
+class H2FenceTest extends TableFenceSuite {
     @Override
     String startDatabase(Path dir) {
         return "jdbc:h2:mem:fence;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=60000";

@@ -109,7 +109,7 @@ class PostgresFenceTest extends ServerFenceSuite {
     @ValueSource(strings = {"jdbc", "jpa"})
     void aJobThatTimesOutDuringAStatementRollsBack(String name) throws Exception {
         try (ConfigurableApplicationContext context =
-                start(true, List.of(Sales.class)).context()) {
+                start(kind(), List.of(Sales.class)).context()) {
             JobControl job = context.getBean(BatonJobRegistry.class).get(name);
             try (Connection blocker = lockTheRow()) {
                 job.runNow();
@@ -127,8 +127,7 @@ class PostgresFenceTest extends ServerFenceSuite {
 
     @Test
     void aListenerThatAShutdownInterruptsDuringAStatementRollsBack() throws Exception {
-        try (ConfigurableApplicationContext context = start(
-                                true, List.of(Sales.class), "spring.lifecycle.timeout-per-shutdown-phase=1s")
+        try (ConfigurableApplicationContext context = start(kind(), List.of(Sales.class), "spring.lifecycle.timeout-per-shutdown-phase=1s")
                         .context();
                 Connection blocker = lockTheRow();
                 WorkQueue<String> queue = WorkQueue.on(first.client(), "/queues/sales", DataCodec.utf8())) {

@@ -20,7 +20,7 @@ import org.springframework.util.function.ThrowingConsumer;
 
 /** Adds the timeouts that the documentation recommends for database servers. */
 @Tag("extended")
-abstract class ServerFenceSuite extends FenceSuite {
+abstract class ServerFenceSuite extends TableFenceSuite {
     /** Returns the statement that makes the server abort this session's transaction after a second without a statement. */
     abstract String idleTimeout();
 
@@ -40,7 +40,7 @@ abstract class ServerFenceSuite extends FenceSuite {
 
     @Test
     void theTimeoutOfTheFenceLimitsTheWaitForAPausedHolder() {
-        Instance impatient = start(true, List.of(), "baton.fence.timeout=1s");
+        Instance impatient = start(kind(), List.of(), "baton.fence.timeout=1s");
         assertThatThrownBy(() -> first.stock()
                         .sellWithJdbc(() -> inAnotherThread(() -> {
                             revokeLock();
