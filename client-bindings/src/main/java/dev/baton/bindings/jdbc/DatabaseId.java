@@ -35,10 +35,19 @@ public record DatabaseId(String server, String start, String catalog) {
      * {@link #query} if the result is in doubt.
      */
     public static DatabaseId of(Connection connection) throws SQLException {
+        return recall(connection, /* anyCatalog= */ false);
+    }
+
+    /** Like {@link #of}, but sends nothing after {@code setCatalog}, so the catalog may be an earlier one. */
+    static DatabaseId ofAnyCatalog(Connection connection) throws SQLException {
+        return recall(connection, /* anyCatalog= */ true);
+    }
+
+    private static DatabaseId recall(Connection connection, boolean anyCatalog) throws SQLException {
         DriverSession session = Dialect.of(connection).sessionOf(connection);
         if (session != null) {
             Known known = KNOWN.get(session.key());
-            if (known != null && Objects.equals(known.driverCatalog(), session.catalog())) {
+            if (known != null && (anyCatalog || Objects.equals(known.driverCatalog(), session.catalog()))) {
                 return known.id();
             }
         }

@@ -464,8 +464,13 @@ abstract class OutboxSuite {
         JdbcOutbox started = JdbcOutbox.on(client, source).withPollInterval(NEVER);
         closeAfterTest(started.startRelay());
         CrashingDataSource counting = new CrashingDataSource(url);
-        started.put(closeAfterTest(counting.getConnection()), queue, new byte[0]);
-        assertThat(counting.executions()).isOne();
+        Connection connection = closeAfterTest(counting.getConnection());
+        started.put(connection, queue, new byte[0]);
+        assertThat(counting.executions())
+                .as("a new connection is asked for its database")
+                .isEqualTo(2);
+        started.put(connection, queue, new byte[0]);
+        assertThat(counting.executions()).isEqualTo(3);
     }
 
     @Test
