@@ -1,10 +1,11 @@
 package dev.baton.bindings.jdbc;
 
+import java.sql.BatchUpdateException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The SQL and the errors of a supported database. The implementations have no state. */
@@ -21,10 +22,20 @@ sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect {
         };
     }
 
-    /** Classifies an error without its connection, which may be closed. The databases' own codes do not overlap. */
-    static boolean any(Predicate<Dialect> test) {
-        return List.of(new PostgresDialect(), new MySqlDialect(), new H2Dialect()).stream()
-                .anyMatch(test);
+    /**
+     * Tests an error against all databases, because its connection may be closed; their codes do not clash. For a batch,
+     * this includes the errors of its statements.
+     */
+    static boolean any(SQLException failure, BiPredicate<Dialect, SQLException> test) {
+        Iterable<Throwable> errors = failure instanceof BatchUpdateException ? failure : List.of(failure);
+        for (Throwable error : errors) {
+            for (Dialect dialect : List.of(new PostgresDialect(), new MySqlDialect(), new H2Dialect())) {
+                if (error instanceof SQLException e && test.test(dialect, e)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     // Connections
@@ -38,11 +49,6 @@ sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect {
     /** Returns the driver's own session behind a connection, or null if it cannot be found. Sends nothing. */
     @Nullable
     DriverSession sessionOf(Connection connection) throws SQLException;
-
-    /** Returns what selects the database apart from the URL. Sends nothing. */
-    default String routeSuffix(java.sql.DatabaseMetaData database) throws SQLException {
-        return "";
-    }
 
     /** Refuses a connection whose driver would repeat a transaction on another session. Sends nothing. */
     default void requireNoReplay(Connection connection) throws SQLException {}
@@ -70,11 +76,14 @@ sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect {
 
     // Errors
 
-    /** Recognizes a conflict with another transaction, apart from the standard SQLSTATE class 40. */
+    /** Recognizes a conflict with another transaction, after which a new attempt can succeed. */
     boolean isConflict(SQLException failure);
 
     /** Recognizes a wait for a lock that the database has ended. */
     boolean isLockTimeout(SQLException failure);
+
+    /** Recognizes a statement that has reached its query timeout. */
+    boolean isQueryTimeout(SQLException failure);
 
     boolean isMissingTable(SQLException failure);
 
@@ -104,6 +113,11 @@ sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect {
     }
 
     // The fence
+
+    /** Returns whether a transaction can lose its locks, and still go on to commit later statements. */
+    default boolean canLoseLocks() {
+        return true;
+    }
 
     /** Like {@link FenceRow#lockIfPresent}, but inserts a missing row. */
     long lockOrInsert(Connection connection, FenceRow row) throws SQLException;

@@ -35,14 +35,20 @@ final class H2Dialect implements Dialect {
         return false;
     }
 
+    /** H2 has three states of its own for a row that another transaction has changed or deleted. */
     @Override
     public boolean isConflict(SQLException failure) {
-        return Table.hasState(failure, DUPLICATE_KEY);
+        return Table.isRollback(failure) || Table.hasState(failure, DUPLICATE_KEY, "90112", "90131", "90143");
     }
 
     @Override
     public boolean isLockTimeout(SQLException failure) {
         return Table.hasState(failure, "HYT00");
+    }
+
+    @Override
+    public boolean isQueryTimeout(SQLException failure) {
+        return Table.hasState(failure, "57014");
     }
 
     @Override

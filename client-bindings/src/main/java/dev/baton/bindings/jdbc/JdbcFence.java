@@ -5,11 +5,14 @@ import dev.baton.client.error.BatonException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.Durations;
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.DistributedLease;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockLostException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.sql.SQLTransientConnectionException;
 import java.sql.SQLTransientException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +29,7 @@ import javax.sql.DataSource;
  *     connection.setAutoCommit(false);
  *     JdbcFence.DEFAULT.raise(connection, lock);
  *     ... // read and write
+ *     JdbcFence.DEFAULT.checkBeforeCommit(connection, lock);
  *     connection.commit();
  * }
  * }</pre>
@@ -35,12 +39,15 @@ import javax.sql.DataSource;
  * or is rejected. As a consequence, transactions under one lease run one at a time, and a paused holder's open
  * transaction blocks its successor until the holder resumes or the database aborts the transaction.
  *
+ * <p>On MySQL, MariaDB and H2, the row can be freed early: {@code TRUNCATE} and other DDL commit the transaction, and a
+ * deadlock rolls it back. Further statements then run in a new one, which {@link #checkBeforeCommit} fences.
+ *
  * <p>Old rows can be deleted; see {@link #removeUnused}. A holder that finds no row asks the ensemble to
  * {@linkplain ExclusiveHold#confirm() confirm} its lease. If the client is disconnected, that call waits for the
  * connection as long as the lease lasts.
  *
- * <p>The supported databases are PostgreSQL, MySQL 8, MariaDB 10.6 and H2 2.2, and later versions. Instances are
- * immutable and thread-safe.
+ * <p>The supported databases are PostgreSQL, MySQL 8, MariaDB 10.6 and H2 2.2, and later versions. The option
+ * {@code transactionReplay} of MariaDB's driver is refused. Instances are immutable and thread-safe.
  *
  * <h2>Several transactions under one lease</h2>
  *
@@ -66,6 +73,9 @@ public final class JdbcFence {
     /** How much longer than the timeout a row is kept at least, for the transaction itself and for clock skew. */
     private static final Duration RETENTION_MARGIN = Duration.ofMinutes(1);
 
+    /** How much longer than the query timeout the network timeout is. Only the former keeps the connection open. */
+    private static final Duration NETWORK_MARGIN = Duration.ofSeconds(5);
+
     /** The default fence, which uses the table {@code baton_fence} and a timeout of one minute. */
     public static final JdbcFence DEFAULT = new JdbcFence(Table.of("fence"));
 
@@ -88,6 +98,9 @@ public final class JdbcFence {
     /**
      * Returns a fence with a different query timeout, which limits the wait for other transactions. The database's own
      * lock timeout also applies; in H2, it is the only one that does.
+     *
+     * <p>A query timeout can have no effect, for example behind several poolers. So if the database has not answered five
+     * seconds later, the driver closes the connection. The application's statements keep their own network timeout.
      *
      * @param timeout between one second and one day; rounded up to whole seconds, the unit of JDBC
      * @throws IllegalArgumentException if the timeout is out of range
@@ -119,7 +132,7 @@ public final class JdbcFence {
      *     interrupted while waiting for it
      * @throws IllegalStateException if the connection is in auto-commit mode, or the lease is not
      *     {@linkplain DistributedLease#exclusiveHolds() exclusive}
-     * @throws SQLException if the table is missing, or the wait times out
+     * @throws SQLException if the table is missing, the wait times out, or the driver would replay transactions
      */
     public void raise(Connection connection, DistributedLease lease) throws SQLException {
         raise(connection, lease, 0);
@@ -135,26 +148,77 @@ public final class JdbcFence {
      * @see #raise(Connection, DistributedLease)
      */
     public void raise(Connection connection, DistributedLease lease, int nesting) throws SQLException {
+        List<ExclusiveHold> holds = holdsToFence(connection, lease, nesting);
+        use(connection, transaction -> {
+            for (ExclusiveHold hold : holds) {
+                // Only the outermost transaction may insert its row in the fence table. takeOver sees only committed
+                // rows, so it would not wait for a nested transaction whose row is newly inserted and uncommitted.
+                FenceRow row = FenceRow.of(table, hold, nesting);
+                long stored = nesting == 0 ? row.lockOrInsert(transaction) : row.lockIfPresent(transaction);
+                if (stored == FenceRow.NO_ROW) {
+                    throw new SQLTransientException("the row of " + hold.serverPath() + " in " + table
+                            + " was removed while a nested transaction began; retry the transaction");
+                }
+                admit(transaction, lease, hold, row, stored);
+            }
+        });
+        // Check the lease too, because the table does not reveal every later holder: the members of a cohort lock share
+        // one token, and holders of a read lock store no token.
+        lease.requireHeld();
+    }
+
+    /**
+     * Checks that a transaction is still fenced, and keeps it so until it ends. Call it as the last statement before the
+     * commit, and roll back if it throws. It sends one statement for each lock, and none on PostgreSQL.
+     *
+     * <p>This protects the statements since the last implicit commit or rollback. It cannot undo a {@code TRUNCATE}, or
+     * the statements between two implicit commits. It throws the same exceptions as
+     * {@link #raise(Connection, DistributedLease)}.
+     *
+     * @throws SQLTransactionRollbackException if a rollback has removed the lease's token from the table
+     */
+    public void checkBeforeCommit(Connection connection, DistributedLease lease) throws SQLException {
+        checkBeforeCommit(connection, lease, 0);
+    }
+
+    /**
+     * Like {@link #checkBeforeCommit(Connection, DistributedLease)}, but for a transaction that may be nested.
+     *
+     * @param nesting the value that was passed to {@link #raise(Connection, DistributedLease, int)}
+     */
+    public void checkBeforeCommit(Connection connection, DistributedLease lease, int nesting) throws SQLException {
+        List<ExclusiveHold> holds = holdsToFence(connection, lease, nesting);
+        if (Dialect.of(connection).canLoseLocks()) {
+            for (ExclusiveHold hold : holds) {
+                use(connection, transaction -> checkRow(transaction, lease, hold, FenceRow.of(table, hold, nesting)));
+            }
+        }
+        lease.requireHeld();
+    }
+
+    private void checkRow(Connection connection, DistributedLease lease, ExclusiveHold hold, FenceRow row)
+            throws SQLException {
+        long stored = row.storedToken(connection);
+        if (stored < row.token()) {
+            // Do not store the token again. Without it, a former holder may have changed what this one has read.
+            lease.requireHeld();
+            throw new SQLTransactionRollbackException(
+                    "the token of " + hold.serverPath() + " is not in " + table + ": the transaction was rolled back,"
+                            + " as after a deadlock, or its fence was not raised. Roll back, and retry all of it",
+                    "40000");
+        }
+        admit(connection, lease, hold, row, stored);
+    }
+
+    private static List<ExclusiveHold> holdsToFence(Connection connection, DistributedLease lease, int nesting)
+            throws SQLException {
         Arguments.atLeast("nesting", nesting, 0);
         List<ExclusiveHold> holds = lease.exclusiveHolds();
         if (connection.getAutoCommit()) {
             throw new IllegalStateException("cannot fence " + lease + ": the connection is in auto-commit mode, so the"
                     + " fence would be released before the next statement. Call setAutoCommit(false) first");
         }
-        for (ExclusiveHold hold : holds) {
-            // Only the outermost transaction may insert its row in the fence table. takeOver sees only committed rows,
-            // so it would not wait for a nested transaction whose row is newly inserted and still uncommitted.
-            FenceRow row = FenceRow.of(table, hold, nesting);
-            long stored = nesting == 0 ? row.lockOrInsert(connection) : row.lockIfPresent(connection);
-            if (stored == FenceRow.NO_ROW) {
-                throw new SQLTransientException("the row of " + hold.serverPath() + " in " + table
-                        + " was removed while a nested transaction began; retry the transaction");
-            }
-            admit(connection, lease, hold, row, stored);
-        }
-        // Check the lease too, because the table does not reveal every later holder: the members of a cohort lock share
-        // one token, and holders of a read lock store no token.
-        lease.requireHeld();
+        return holds;
     }
 
     /**
@@ -164,11 +228,11 @@ public final class JdbcFence {
      */
     public void takeOver(DataSource database, DistributedLease lease) throws SQLException {
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
-            try (Connection connection = database.getConnection()) {
+            use(database, connection -> {
                 FenceRow row = FenceRow.of(table, hold, 0);
                 Shortcut shortcut = Dialect.of(connection).tryTakeOver(connection, row);
                 if (shortcut == Shortcut.DONE) {
-                    continue;
+                    return;
                 }
                 Table.inTransaction(connection, transaction -> {
                     admit(transaction, lease, hold, row, row.lockOrInsert(transaction));
@@ -176,7 +240,7 @@ public final class JdbcFence {
                         takeOverNestedRows(transaction, lease, hold);
                     }
                 });
-            }
+            });
         }
         lease.requireHeld();
     }
@@ -185,7 +249,7 @@ public final class JdbcFence {
     public void prepareNested(DataSource database, DistributedLease lease, int nesting) throws SQLException {
         Arguments.atLeast("nesting", nesting, 0);
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
-            Table.inTransaction(database, FenceRow.of(table, hold, nesting)::lockOrInsert);
+            inTransaction(database, FenceRow.of(table, hold, nesting)::lockOrInsert);
         }
     }
 
@@ -210,7 +274,7 @@ public final class JdbcFence {
         long cutoff = System.currentTimeMillis() - TimeUnit.MILLISECONDS.convert(age);
         List<Object[]> batch = new ArrayList<>();
         do {
-            Table.inTransaction(database, connection -> {
+            inTransaction(database, connection -> {
                 batch.clear();
                 String select = "SELECT id, nesting FROM " + table + " WHERE used_at <= ? LIMIT " + DELETE_BATCH
                         + " FOR UPDATE SKIP LOCKED";
@@ -228,6 +292,36 @@ public final class JdbcFence {
      */
     public void createTable(DataSource database) throws SQLException {
         Schema.ofFence(table).create(database);
+    }
+
+    /**
+     * Returns whether a query, lock or network timeout has ended one of the fence's statements. A timeout of a pool or of
+     * a login does not count.
+     */
+    @InternalApi
+    public static boolean isTimeout(SQLException failure) {
+        if (failure instanceof SQLTransientConnectionException && failure.getCause() instanceof SQLException) {
+            return false; // HikariCP's timeout has the codes of the last error that the pool has seen
+        }
+        return failure instanceof NetworkTimeout.Expired
+                || Dialect.any(failure, Dialect::isLockTimeout)
+                || Dialect.any(failure, Dialect::isQueryTimeout);
+    }
+
+    private void inTransaction(DataSource database, Table.Work work) throws SQLException {
+        use(database, connection -> Table.inTransaction(connection, work));
+    }
+
+    private void use(DataSource database, Table.Work work) throws SQLException {
+        try (Connection connection = database.getConnection()) {
+            use(connection, work);
+        }
+    }
+
+    /** Runs the fence's own statements, with its network timeout. */
+    private void use(Connection connection, Table.Work work) throws SQLException {
+        Dialect.of(connection).requireNoReplay(connection);
+        NetworkTimeout.run(connection, NETWORK_MARGIN.plusSeconds(table.timeoutSeconds()), work);
     }
 
     /** A former holder's nested transaction can still be running if the database has aborted its outer transaction. */

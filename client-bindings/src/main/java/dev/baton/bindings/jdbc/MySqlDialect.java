@@ -5,7 +5,9 @@ import static java.util.stream.Collectors.joining;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTimeoutException;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,16 @@ final class MySqlDialect implements Dialect {
     private static final int DUPLICATE_COLUMN = 1060;
     private static final int DUPLICATE_INDEX = 1061;
     private static final int LOCK_WAIT_TIMEOUT = 1205;
+    private static final int MARIADB_STATEMENT_TIMEOUT = 1969;
+    private static final int MYSQL_STATEMENT_TIMEOUT = 3024;
+
+    /** The conflicts that have the general SQLSTATE HY000. */
+    private static final Set<Integer> CONFLICTS = Set.of(
+            1020, // a row has changed since the snapshot, with MariaDB's innodb_snapshot_isolation
+            1180, // the commit has failed, as after a conflict in a Galera cluster
+            1412, // a table was created or rebuilt after the snapshot
+            1467); // a deadlock on the lock of an auto-increment column
+
     private static final Pattern REPLAY = Pattern.compile("[?&]transactionReplay=true", Pattern.CASE_INSENSITIVE);
 
     @Override
@@ -60,12 +72,23 @@ final class MySqlDialect implements Dialect {
 
     @Override
     public boolean isConflict(SQLException failure) {
-        return false;
+        return Table.isRollback(failure) || CONFLICTS.contains(failure.getErrorCode());
     }
 
     @Override
     public boolean isLockTimeout(SQLException failure) {
         return failure.getErrorCode() == LOCK_WAIT_TIMEOUT;
+    }
+
+    @Override
+    public boolean isQueryTimeout(SQLException failure) {
+        // A driver may also kill the query itself. MariaDB's then reports the state of an interrupted query, and
+        // MySQL's
+        // reports no state. SQLTimeoutException alone would include a login timeout.
+        return failure.getErrorCode() == MARIADB_STATEMENT_TIMEOUT
+                || failure.getErrorCode() == MYSQL_STATEMENT_TIMEOUT
+                || (failure instanceof SQLTimeoutException && Table.hasState(failure, "70100"))
+                || failure.getClass().getSimpleName().equals("MySQLTimeoutException");
     }
 
     @Override

@@ -1,8 +1,10 @@
 package dev.baton.bindings.jdbc;
 
+import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -34,6 +36,34 @@ final class NetworkTimeout implements AutoCloseable {
             return new NetworkTimeout(connection, previous);
         } catch (SQLFeatureNotSupportedException | UnsupportedOperationException | AbstractMethodError e) {
             return new NetworkTimeout(connection, UNCHANGED);
+        }
+    }
+
+    /** Runs work under a timeout, and throws {@link Expired} if the connection's network timeout ends it. */
+    static void run(Connection connection, Duration timeout, Table.Work work) throws SQLException {
+        try (NetworkTimeout unused = set(connection, timeout)) {
+            work.run(connection);
+        } catch (SQLException e) {
+            for (Throwable cause : e) {
+                if (cause instanceof SocketTimeoutException) {
+                    throw new Expired(e);
+                }
+            }
+            throw e;
+        }
+    }
+
+    /** Has its own type, because drivers report a timeout during the login just like one of an open connection. */
+    static final class Expired extends SQLTimeoutException {
+        private static final long serialVersionUID = 1L;
+
+        private Expired(SQLException cause) {
+            super(
+                    "the database did not answer in time, so the connection was closed. Look for a transaction that"
+                            + " blocks this one, or check the network",
+                    cause.getSQLState(),
+                    cause.getErrorCode(),
+                    cause);
         }
     }
 

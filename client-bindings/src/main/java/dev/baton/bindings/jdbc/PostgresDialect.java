@@ -32,12 +32,6 @@ final class PostgresDialect implements Dialect {
         return DriverSession.find(connection, "org.postgresql.jdbc.PgConnection", List.of(), List.of());
     }
 
-    /** The default database is named after the user, and poolers route by user. */
-    @Override
-    public String routeSuffix(java.sql.DatabaseMetaData database) throws SQLException {
-        return " " + database.getUserName();
-    }
-
     @Override
     public void atReadCommitted(Connection connection, Table table, Table.Work work) throws SQLException {
         // JDBC sets the level of the session, which a pooler such as PgBouncer passes on to its other clients.
@@ -50,12 +44,17 @@ final class PostgresDialect implements Dialect {
     /** A concurrent {@code CREATE TABLE IF NOT EXISTS} fails with a duplicate key, table or type. */
     @Override
     public boolean isConflict(SQLException failure) {
-        return Table.hasState(failure, "23505", "42P07", "42710");
+        return Table.isRollback(failure) || Table.hasState(failure, "23505", "42P07", "42710");
     }
 
     @Override
     public boolean isLockTimeout(SQLException failure) {
         return Table.hasState(failure, "55P03");
+    }
+
+    @Override
+    public boolean isQueryTimeout(SQLException failure) {
+        return Table.hasState(failure, "57014");
     }
 
     @Override
@@ -96,6 +95,12 @@ final class PostgresDialect implements Dialect {
         return table.query(connection, sql, row -> row.getString(1)).get(0);
     }
 
+    /** DDL is transactional, and after an error, the transaction refuses all further statements. */
+    @Override
+    public boolean canLoseLocks() {
+        return false;
+    }
+
     /** Uses an upsert, because at SERIALIZABLE, the predicate lock of an UPDATE would also cover other keys. */
     @Override
     public long lockOrInsert(Connection connection, FenceRow row) throws SQLException {
@@ -115,12 +120,13 @@ final class PostgresDialect implements Dialect {
             return Shortcut.NOTHING;
         }
         Table table = row.table();
-        // The search for nested rows misses those that are inserted later, but they have no token.
+        // The search for nested rows misses those that are inserted later, but they have no token. Druid's wall
+        // filter cannot parse the shorter EXISTS (TABLE name).
         String sql = "WITH nested_rows AS (SELECT 1 FROM " + table + " WHERE id = ? AND nesting > 0),"
                 + " updated AS (UPDATE " + table + " SET token = ?, used_at = ? WHERE id = ? AND nesting = 0"
-                + " AND token BETWEEN 1 AND ? AND NOT EXISTS (TABLE nested_rows) RETURNING 1)"
-                + " SELECT CASE WHEN EXISTS (TABLE updated) THEN 'DONE'"
-                + " WHEN EXISTS (TABLE nested_rows) THEN 'NOTHING' ELSE 'NO_NESTED_ROWS' END";
+                + " AND token BETWEEN 1 AND ? AND NOT EXISTS (SELECT 1 FROM nested_rows) RETURNING 1)"
+                + " SELECT CASE WHEN EXISTS (SELECT 1 FROM updated) THEN 'DONE'"
+                + " WHEN EXISTS (SELECT 1 FROM nested_rows) THEN 'NOTHING' ELSE 'NO_NESTED_ROWS' END";
         Object[] parameters = {row.id(), row.token(), usedAt(), row.id(), row.token()};
         try {
             return table.query(connection, sql, result -> Shortcut.valueOf(result.getString(1)), parameters)

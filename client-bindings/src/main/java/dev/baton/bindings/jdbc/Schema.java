@@ -91,7 +91,7 @@ record Schema(Table table, List<String> suffixes, List<Step> steps) {
                 return;
             } catch (SQLException e) {
                 long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-                boolean busy = Dialect.any(dialect -> dialect.isBusy(e));
+                boolean busy = Dialect.any(e, Dialect::isBusy);
                 if (!busy
                         || elapsedMillis > TimeUnit.SECONDS.toMillis(table.timeoutSeconds())
                         || !pause(elapsedMillis)) {
@@ -150,7 +150,7 @@ record Schema(Table table, List<String> suffixes, List<Step> steps) {
                 names.add(none.getMetaData().getColumnName(i).toLowerCase(Locale.ROOT));
             }
         } catch (SQLException e) {
-            if (!Dialect.any(dialect -> dialect.isMissingTable(e))) {
+            if (!Dialect.any(e, Dialect::isMissingTable)) {
                 throw e;
             }
         }

@@ -161,13 +161,18 @@ record Table(String kind, String name, int timeoutSeconds) {
         }
     }
 
-    /** Recognizes deadlocks and serialization failures (SQLSTATE class 40), and a race to create the table. */
+    /** Recognizes deadlocks, serialization failures, and a race to create the table. */
     static boolean isConflict(Throwable failure) {
         // MySQL's driver also reports a lock timeout with SQLSTATE class 40. Do not treat that as a conflict, since
         // retrying would multiply the wait for a paused holder.
         return failure instanceof SQLException e
-                && !Dialect.any(dialect -> dialect.isLockTimeout(e))
-                && (String.valueOf(e.getSQLState()).startsWith("40") || Dialect.any(dialect -> dialect.isConflict(e)));
+                && !Dialect.any(e, Dialect::isLockTimeout)
+                && Dialect.any(e, Dialect::isConflict);
+    }
+
+    /** Recognizes the standard SQLSTATE class for deadlocks and serialization failures. */
+    static boolean isRollback(SQLException failure) {
+        return String.valueOf(failure.getSQLState()).startsWith("40");
     }
 
     static boolean hasState(SQLException failure, String... states) {
