@@ -696,7 +696,8 @@ abstract class OutboxSuite {
             awaitFast().until(() -> relay.lastKnownStatus().isPresent());
         }
 
-        assertThat(counting.executions()).isLessThan(20);
+        // Fewer than one for each row. Without a pool, each round also asks its new connection for its database.
+        assertThat(counting.executions()).isLessThan(30);
         List<Long> retries = database.queryForList("select retry_at from baton_outbox order by id", Long.class);
         long elapsed = System.currentTimeMillis() - start;
         assertThat(retries.get(0) - start).isBetween(500L, 500 + elapsed);
