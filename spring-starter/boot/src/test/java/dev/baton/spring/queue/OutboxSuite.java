@@ -464,8 +464,13 @@ abstract class OutboxSuite {
         JdbcOutbox started = JdbcOutbox.on(client, source).withPollInterval(NEVER);
         closeAfterTest(started.startRelay());
         CrashingDataSource counting = new CrashingDataSource(url);
-        started.put(closeAfterTest(counting.getConnection()), queue, new byte[0]);
-        assertThat(counting.executions()).isOne();
+        Connection connection = closeAfterTest(counting.getConnection());
+        started.put(connection, queue, new byte[0]);
+        assertThat(counting.executions())
+                .as("a new connection is asked for its database")
+                .isEqualTo(2);
+        started.put(connection, queue, new byte[0]);
+        assertThat(counting.executions()).isEqualTo(3);
     }
 
     @Test
@@ -691,7 +696,8 @@ abstract class OutboxSuite {
             awaitFast().until(() -> relay.lastKnownStatus().isPresent());
         }
 
-        assertThat(counting.executions()).isLessThan(20);
+        // Fewer than one for each row. Without a pool, each round also asks its new connection for its database.
+        assertThat(counting.executions()).isLessThan(30);
         List<Long> retries = database.queryForList("select retry_at from baton_outbox order by id", Long.class);
         long elapsed = System.currentTimeMillis() - start;
         assertThat(retries.get(0) - start).isBetween(500L, 500 + elapsed);
