@@ -110,9 +110,7 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
 
     private LockReference newLock(String path) {
         return new LockReference(
-                path,
-                new RegistryLock(Mutex.on(client, path, options), client::sessionTimeout, observations, active),
-                collected);
+                path, new RegistryLock(Mutex.on(client, path, options), client, observations, active), collected);
     }
 
     private void removeCollected() {

@@ -10,6 +10,9 @@ import java.util.concurrent.locks.Lock;
  * <ul>
  *   <li>Inside a Spring transaction, {@link #unlock()} takes effect only after the transaction completes, so the next
  *       holder sees the changes. If the lock was lost, the transaction rolls back.
+ *   <li>A transaction during which its thread has held the lock commits only if the client can prove that it still holds
+ *       the lock. Otherwise it rolls back with a {@link dev.baton.recipes.LockLostException}, or with the exception of
+ *       {@code unlock()} if it has called that method and the lock is lost. This check is not a fence.
  *   <li>In a callback after a transaction, such as a {@code @TransactionalEventListener} without {@code @Async},
  *       acquiring the lock throws an {@link IllegalStateException}, unless the thread already holds it.
  *   <li>{@link #lock()} waits indefinitely, even across connection loss and session expiry. But while a transaction of the
@@ -20,7 +23,8 @@ import java.util.concurrent.locks.Lock;
  *       Integration's other registries do. Another holder may have been active at the same time. A resource that checks
  *       the fencing token rejects the late writes.
  *   <li>If a thread reacquires a lost lock, it gets a new hold with a larger fencing token. If {@code tryLock} then
- *       returns false, the thread no longer holds the lock.
+ *       returns false, the thread no longer holds the lock. Otherwise its transactions fail until its last
+ *       {@code unlock()}.
  *   <li>Failed requests throw {@link dev.baton.client.error.BatonException}.
  *   <li>Conditions are not supported.
  * </ul>

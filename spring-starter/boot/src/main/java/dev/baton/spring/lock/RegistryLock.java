@@ -1,5 +1,6 @@
 package dev.baton.spring.lock;
 
+import dev.baton.client.BatonClient;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.lock.JavaLock;
@@ -7,13 +8,13 @@ import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.transaction.CallKind;
 import dev.baton.spring.transaction.DeferredRelease;
+import dev.baton.spring.transaction.LockCheck;
 import dev.baton.spring.transaction.SecondLevelCache;
 import dev.baton.spring.transaction.ThreadLock;
 import dev.baton.spring.transaction.TransactionState;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.CannotAcquireLockException;
@@ -26,16 +27,16 @@ final class RegistryLock implements FencedRegistryLock {
     private static final int NAMED_LOCKS_MAX = 10;
 
     private final Mutex mutex;
-    private final Supplier<Duration> sessionTimeout;
+    private final BatonClient client;
     private final JavaLock lock;
     private final ThreadLock ofThread;
     private final LockObservations observations;
     private final ActiveLocks active;
 
-    RegistryLock(Mutex mutex, Supplier<Duration> sessionTimeout, LockObservations observations, ActiveLocks active) {
+    RegistryLock(Mutex mutex, BatonClient client, LockObservations observations, ActiveLocks active) {
         this.active = active;
         this.mutex = mutex;
-        this.sessionTimeout = sessionTimeout;
+        this.client = client;
         this.observations = observations;
         this.lock = mutex.asJavaLock();
         this.ofThread = new ThreadLock(mutex.path());
@@ -56,6 +57,10 @@ final class RegistryLock implements FencedRegistryLock {
         String path = mutex.path();
         boolean taken = active.waitFor(path, () -> inner.acquire(path, acquisition::run, result -> result));
         ofThread.setHoldCount(taken ? ofThread.holdCount() + 1 : 0);
+        if (ofThread.holdCount() == 1) {
+            // A reentrant call may replace a lost handle. Keep checking the first, on which the outer holder relies.
+            LockCheck.start(ofThread, client, lock.handle());
+        }
         SecondLevelCache.bypassIfLocked();
         if (taken && !active.isHeld(lock.handle())) {
             LockHandle handle = lock.handle();
@@ -111,7 +116,7 @@ final class RegistryLock implements FencedRegistryLock {
             return;
         }
         // Deferred releases can deadlock code that never holds two locks. The limit still outlasts a crashed holder.
-        Duration limit = sessionTimeout.get().plus(CRASH_MARGIN);
+        Duration limit = client.sessionTimeout().plus(CRASH_MARGIN);
         if (!tryLock(limit.toNanos() - (System.nanoTime() - startNanos), TimeUnit.NANOSECONDS)) {
             throw new CannotAcquireLockException("cannot acquire the lock " + mutex.path() + " within "
                     + limit.toSeconds() + "s, while this thread's transaction keeps "

@@ -11,7 +11,9 @@ import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.internal.PathNames;
 import dev.baton.spring.transaction.CallKind;
 import dev.baton.spring.transaction.DeferredRelease;
+import dev.baton.spring.transaction.LockCheck;
 import dev.baton.spring.transaction.TransactionState;
+import dev.baton.spring.transaction.Transactions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +36,9 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  *       only. Any instance deletes the znode in the background once it has expired.
  *   <li>If a task ends inside a Spring transaction, its lock is released after that transaction, so that the next run
  *       sees its changes.
+ *   <li>If the client cannot prove that it still holds the lock, a Spring transaction of the thread that acquired it
+ *       rolls back with a {@link dev.baton.recipes.LockLostException}. This does not apply if {@code lockAtMostFor} has
+ *       released the lock, or to a transaction that begins after {@code lockAtMostFor} or after the task has ended.
  * </ul>
  *
  * <p>New code does not need ShedLock: {@link dev.baton.spring.annotation.LeaderOnly} and
@@ -87,9 +92,11 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
                     handle.release();
                 }
             }
-            return acquired
-                    ? Optional.of(new HeldLock(path, handle, releaseAt(handle, task.getLockAtMostUntil())))
-                    : Optional.empty();
+            if (!acquired) {
+                return Optional.empty();
+            }
+            Runnable stopCheck = Transactions.areAvailable() ? LockCheck.start(this, client, handle) : () -> {};
+            return Optional.of(new HeldLock(path, handle, stopCheck, task.getLockAtMostUntil()));
         } catch (RequestInterruptedException e) {
             // The scheduler is shutting down, so the task is skipped. The interrupt flag is still set.
             return Optional.empty();
@@ -124,11 +131,12 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
         }
     }
 
-    private CompletableFuture<Void> releaseAt(LockHandle handle, Instant time) {
+    private CompletableFuture<Void> releaseAt(LockHandle handle, Runnable stopCheck, Instant time) {
         CompletableFuture<Void> due = new CompletableFuture<>();
         RecipeContext.Timer timer = RecipeContext.of(client)
                 .scheduleWhileOpen(Duration.between(Instant.now(), time), () -> {
                     if (due.complete(null)) {
+                        stopCheck.run();
                         handle.release();
                     }
                 });
@@ -140,18 +148,21 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
     private final class HeldLock implements SimpleLock {
         private final String path;
         private final LockHandle handle;
+        private final Runnable stopCheck;
 
         /** The timer that releases the lock after {@code lockAtMostFor}, unless it is cancelled first. */
         private final CompletableFuture<Void> end;
 
-        HeldLock(String path, LockHandle handle, CompletableFuture<Void> end) {
+        HeldLock(String path, LockHandle handle, Runnable stopCheck, Instant until) {
             this.path = path;
             this.handle = handle;
-            this.end = end;
+            this.stopCheck = stopCheck;
+            this.end = releaseAt(handle, stopCheck, until);
         }
 
         @Override
         public void unlock() {
+            stopCheck.run();
             if (defersRelease()) {
                 DeferredRelease.register(path, /* veto= */ null, status -> release());
             } else {
@@ -166,17 +177,19 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
 
         @Override
         public Optional<SimpleLock> extend(Duration lockAtMostFor, Duration lockAtLeastFor) {
-            if (end.isDone() || !end.cancel(false) || !handle.isHeld()) {
+            // Cancel the timer last, so that lockAtMostFor still ends a lock that cannot be extended.
+            if (!handle.isHeld() || end.isDone() || !end.cancel(false)) {
                 return Optional.empty();
             }
-            CompletableFuture<Void> newEnd = releaseAt(handle, Instant.now().plus(lockAtMostFor));
+            HeldLock extended =
+                    new HeldLock(path, handle, stopCheck, Instant.now().plus(lockAtMostFor));
             try {
                 writeMinimum(path, lockAtLeastFor);
             } catch (RequestInterruptedException e) {
                 // Return the extended lock despite the interrupt, or the caller could not unlock it. The interrupt flag
                 // is still set.
             }
-            return Optional.of(new HeldLock(path, handle, newEnd));
+            return Optional.of(extended);
         }
     }
 }

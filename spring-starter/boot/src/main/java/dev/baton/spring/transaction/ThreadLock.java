@@ -9,10 +9,13 @@ public record ThreadLock(String path) {
         return TransactionSynchronizationManager.getResource(this) instanceof Integer count ? count : 0;
     }
 
+    /** Sets the count. Zero also stops the {@link LockCheck} that this lock owns. */
     public void setHoldCount(int count) {
         TransactionSynchronizationManager.unbindResourceIfPossible(this);
         if (count > 0) {
             TransactionSynchronizationManager.bindResource(this, count);
+        } else {
+            LockCheck.stop(this);
         }
     }
 

@@ -149,6 +149,7 @@ public final class TransactionGuard implements BeanPostProcessor, PriorityOrdere
                 for (LeaseScope scope = LeaseScope.current(); scope != null; scope = scope.outer()) {
                     TransactionSynchronizationManager.registerSynchronization(new CommitCheck(scope));
                 }
+                LockCheck.addToTransaction(beans);
             }
         }
 
@@ -173,10 +174,12 @@ public final class TransactionGuard implements BeanPostProcessor, PriorityOrdere
             List<TransactionSynchronization> checks = TransactionSynchronizationManager.getSynchronizations().stream()
                     .filter(CommitCheck.class::isInstance)
                     .toList();
-            if (!checks.isEmpty() && Transactions.hasJpa() && Jpa.flushesAutomatically(manager)) {
+            List<LockCheck> locks = LockCheck.ofTransaction(beans);
+            if (!(checks.isEmpty() && locks.isEmpty()) && Transactions.hasJpa() && Jpa.flushesAutomatically(manager)) {
                 status.flush();
             }
             checks.forEach(check -> check.beforeCommit(status.isReadOnly()));
+            locks.forEach(LockCheck::requireHeld);
         }
     }
 
