@@ -486,7 +486,8 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
 
     /**
      * Returns the remaining session lease: the time, measured on this client's clock, during which the leader cannot
-     * have expired the session. Returns zero if there is no session or if the leader may already have expired it.
+     * have expired the session. Returns zero if there is no session or if the leader may already have expired it. What
+     * the wall clock gains counts as elapsed, because only that clock runs while the machine sleeps.
      *
      * <p>Recipes renew the lease while they hold or wait for something. Otherwise only the application's own writes
      * extend it, so a client that only reads sees its lease run out even though its session stays alive. If the client

@@ -26,6 +26,10 @@ import java.util.List;
  * <p>On a healthy connection, the remaining lease varies between about one third and two thirds of the session timeout,
  * so choose a timeout of at least four times the longest pause you expect in the process.
  *
+ * <p>The lease counts the time for which the machine sleeps, as the wall clock shows it. Setting that clock forward
+ * therefore shortens the lease until the client has renewed it. A pause that stops both clocks, as that of a virtual
+ * machine can, goes unnoticed.
+ *
  * <p>The lease can be overestimated if the client is connected to an observer behind an observer master
  * ({@code observerMasterPort}) while an Apache ZooKeeper server is the leader. This client may then still consider
  * itself the holder after another has been admitted. The same can happen if an operator kills the session, deletes the

@@ -13,7 +13,10 @@ public enum ConnectionStateReason {
      * server.
      */
     SERVER_SILENT,
-    /** The client deliberately moved its session to another server while no request was in flight. */
+    /**
+     * The client deliberately reconnected while no request was in flight: to move its session to another server, or to
+     * renew its lease after the wall clock has jumped forward.
+     */
     MOVED_BY_CHOICE,
     /** The server sent data that violates the protocol. */
     PROTOCOL_VIOLATION,

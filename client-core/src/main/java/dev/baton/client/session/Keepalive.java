@@ -88,6 +88,11 @@ final class Keepalive {
         }
     }
 
+    /** Shortens the lease. The session's deadline stays, because only a server can tell a sleep from a step. */
+    void clockGained(long nanos, long nowNanos) {
+        lease.clockGained(nanos, nowNanos);
+    }
+
     LeaseRenewal renewal() {
         return renewal;
     }

@@ -1,5 +1,8 @@
 package dev.baton.client.session;
 
+import java.util.Map;
+import java.util.TreeMap;
+
 /**
  * Calculates the session lease: the time until which no leader can have expired the session. It relies only on what
  * Apache ZooKeeper guarantees, because a mixed ensemble can elect an Apache leader at any time.
@@ -25,6 +28,9 @@ package dev.baton.client.session;
  * <p>The leader itself takes part in opening and resuming a session, so these need no report. A resumption still needs
  * a committed write on the same connection, because a deposed leader resumes sessions too.
  *
+ * <p>The client's clock stops while its machine sleeps. So the lease also counts what the wall clock has gained since the
+ * request that starts it was sent. The reporting period does not, because a gain may be a mere step of that clock.
+ *
  * <p>An observer that follows an observer master reports in two hops, and this proof covers only the first. Covering
  * both would make every idle client's first acquisition wait for a reporting period, since a client cannot tell what
  * kind of server it is talking to. {@code docs/guarantees.md} describes the consequence.
@@ -36,7 +42,14 @@ final class LeaderLease {
      */
     private static final int REPLIES_MAX = 64;
 
+    private static final int GAINS_MAX = 16;
     private static final long NONE = -1;
+
+    /** For each time at which the wall clock has gained, the sum of the earlier gains. */
+    private final TreeMap<Long, Long> gainedBefore = new TreeMap<>();
+
+    /** The sum of all gains. The start of the lease, and each send time that may become it, includes the earlier gains. */
+    private long gainedNanos;
 
     // A ring buffer of answered requests, oldest first. For the entries below index "reported", the follower has sent
     // its session activity report to the leader. For those below "proven", the leader is known to have received that
@@ -68,7 +81,7 @@ final class LeaderLease {
 
     /** Records that the handshake sent at the given time has opened the session. */
     void opened(long sentAtNanos) {
-        startNanos = sentAtNanos;
+        startNanos = withGains(sentAtNanos);
     }
 
     /**
@@ -76,7 +89,7 @@ final class LeaderLease {
      * write has been committed.
      */
     void resumed(long sentAtNanos) {
-        resumedNanos = sentAtNanos;
+        resumedNanos = withGains(sentAtNanos);
     }
 
     /**
@@ -88,7 +101,7 @@ final class LeaderLease {
         if (count > 0 && nowNanos - answeredNanos[slot(count - 1)] < timeoutNanos / REPLIES_MAX) {
             return;
         }
-        sentNanos[slot(count)] = sentAtNanos;
+        sentNanos[slot(count)] = withGains(sentAtNanos);
         answeredNanos[slot(count)] = nowNanos;
         count++;
         // Skip entries that the ring has overwritten. They are a full timeout old and could not extend the lease.
@@ -125,6 +138,22 @@ final class LeaderLease {
         synced(sentAtNanos, nowNanos);
     }
 
+    /** Shortens the lease, and any lease that a request sent until now may prove later. */
+    void clockGained(long nanos, long nowNanos) {
+        gainedBefore.putIfAbsent(nowNanos, gainedNanos);
+        gainedNanos += nanos;
+        if (gainedBefore.size() > GAINS_MAX) {
+            // Merge the oldest gain into the next. Dating it later can only shorten a lease.
+            long oldest = gainedBefore.pollFirstEntry().getValue();
+            gainedBefore.put(gainedBefore.firstKey(), oldest);
+        }
+    }
+
+    private long withGains(long sentAtNanos) {
+        Map.Entry<Long, Long> next = gainedBefore.ceilingEntry(sentAtNanos);
+        return sentAtNanos + (next == null ? gainedNanos : next.getValue());
+    }
+
     /** Discards the lease when the session is gone. */
     void ended() {
         connected(timeoutNanos);
@@ -146,7 +175,7 @@ final class LeaderLease {
 
     /** Returns when the lease expires, or 0 if there is none. */
     long expiryNanos() {
-        return startNanos == NONE ? 0 : startNanos + timeoutNanos;
+        return startNanos == NONE ? 0 : Math.max(0, startNanos + timeoutNanos - gainedNanos);
     }
 
     private static int slot(long index) {

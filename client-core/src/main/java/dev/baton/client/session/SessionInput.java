@@ -24,6 +24,7 @@ public sealed interface SessionInput {
         GARBAGE,
         SUBMIT,
         RENEW_LEASE,
+        CLOCK_GAINED,
         DEADLINE,
         CLOSE
     }
@@ -164,6 +165,17 @@ public sealed interface SessionInput {
         @Override
         public Kind kind() {
             return Kind.RENEW_LEASE;
+        }
+    }
+
+    /**
+     * The wall clock has gained this much on the state machine's clock since the previous step. Either the machine has
+     * slept, or the wall clock was stepped forward.
+     */
+    record ClockGained(long nanos) implements SessionInput {
+        @Override
+        public Kind kind() {
+            return Kind.CLOCK_GAINED;
         }
     }
 

@@ -81,6 +81,9 @@ public final class SessionMachine {
     private long deadlineNanos = NEVER;
     private long graceUntilNanos;
 
+    /** When the wall clock last {@linkplain #isClockJump jumped}, or -1. */
+    private long clockJumpNanos = -1;
+
     public SessionMachine(SessionConfig config) {
         this.config = config;
         credentials = new SessionCredentials(config);
@@ -135,6 +138,7 @@ public final class SessionMachine {
                 }
             }
             case RENEW_LEASE -> keepalive.renewal().wantedUntil(nowNanos + timeoutNanos() / 3);
+            case CLOCK_GAINED -> onClockGained(((SessionInput.ClockGained) input).nanos(), nowNanos);
             case DEADLINE -> {
                 // nothing to do here: every step checks the deadlines below
             }
@@ -223,6 +227,11 @@ public final class SessionMachine {
     /** Returns whether a ping reply is outstanding, in which case the driver must keep reading from the socket. */
     public boolean isPingOutstanding() {
         return keepalive.isPingOutstanding();
+    }
+
+    /** Returns whether a gain of the wall clock is so large that regular renewals may not save the lease. */
+    public static boolean isClockJump(long gainNanos, long sessionTimeoutNanos) {
+        return gainNanos >= sessionTimeoutNanos / 6;
     }
 
     // ---- connecting ----
@@ -392,14 +401,22 @@ public final class SessionMachine {
     /**
      * Carries out a planned move to another server. Stops sending user requests and disconnects only when all replies
      * have arrived, so that the move leaves no write with an unknown outcome.
+     *
+     * <p>After a jump of the wall clock, the client reconnects in the same way, but to the same server. A resumption and
+     * a write restore the lease at once, whereas the old connection would have to wait for a reporting period.
      */
     private void moveIfIdle(long now, SessionOutbox out) {
-        if (!connection.isUp() || !rebalancer.isLeaving() || closing) {
+        if (!connection.isUp() || !(rebalancer.isLeaving() || predatesClockJump()) || closing) {
             return;
         }
         operations.pauseUserOperations();
         if (operations.isIdle() && !operations.hasUnsent()) {
-            closeAndReconnect(ConnectionStateReason.MOVED_BY_CHOICE, "moving to another server", now, out);
+            String detail = "moving to another server";
+            if (!rebalancer.isLeaving()) {
+                detail = "renewing the lease, because the machine has slept or its clock was set forward";
+                hosts.prefer(connection.host());
+            }
+            closeAndReconnect(ConnectionStateReason.MOVED_BY_CHOICE, detail, now, out);
             dial(now, out);
         }
     }
@@ -651,6 +668,19 @@ public final class SessionMachine {
 
     // ---- time ----
 
+    private void onClockGained(long nanos, long now) {
+        keepalive.clockGained(nanos, now);
+        if (isClockJump(nanos, timeoutNanos())) {
+            clockJumpNanos = now;
+            keepalive.renewal().wantedUntil(now + timeoutNanos() / 3); // a new holder has not asked yet
+        }
+    }
+
+    /** Returns whether the connection is about to be replaced, which a renewal on it would only delay. */
+    private boolean predatesClockJump() {
+        return state == ConnectionState.CONNECTED && connection.handshakeSentNanos() <= clockJumpNanos;
+    }
+
     private long earliestDeadline(long now) {
         long earliest = Math.min(Math.min(connection.retryAtNanos(), silenceDeadlineNanos(now)), closeDeadlineNanos);
         if (connection.isUp()) {
@@ -684,7 +714,7 @@ public final class SessionMachine {
 
     private long renewalDueNanos() {
         boolean writable = state == ConnectionState.CONNECTED && connection.isUp() && !sasl.isInProgress() && !closing;
-        return writable ? keepalive.renewal().dueNanos() : NEVER;
+        return writable && !predatesClockJump() ? keepalive.renewal().dueNanos() : NEVER;
     }
 
     private void fireDeadlines(long now, SessionOutbox out) {

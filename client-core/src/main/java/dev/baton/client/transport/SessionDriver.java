@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 public final class SessionDriver {
     private static final SafeLogger LOG = SafeLogger.of(SessionDriver.class);
     private static final long NO_TURN = -1;
+    private static final long CLOCK_GRACE_NANOS_MAX = 500_000_000;
 
     /**
      * The maximum number of submitted tasks to run before the event loop serves its sockets again, so that a flood of
@@ -63,6 +64,7 @@ public final class SessionDriver {
     private final Dialer.Setup dialing;
     private final BlockingTasks blockingTasks;
     private final long baseNanos = System.nanoTime();
+    private final WallClock wallClock = new WallClock(System::currentTimeMillis, System::nanoTime);
     private final SessionMachine machine;
     private final SessionOutbox outbox = new SessionOutbox();
     private final Semaphore permits;
@@ -111,6 +113,11 @@ public final class SessionDriver {
     private volatile long sessionId;
     private volatile long timeoutNanos;
     private volatile long lastZxid;
+
+    /** What the wall clock has gained, as far as the state machine has been told. Only the event loop writes it. */
+    private volatile long gainedNanos;
+
+    /** Includes {@link #gainedNanos}, so that a reader needs no second field that matches it. */
     private volatile long leaseExpiryNanos;
 
     private SessionDriver(DriverConfig config) {
@@ -300,9 +307,25 @@ public final class SessionDriver {
         return timeline;
     }
 
-    /** Returns the {@link System#nanoTime()} at which the session lease expires. */
+    /** Returns the {@link System#nanoTime()} at which the session lease expires. A sleep moves it back. */
     public long leaseExpiryNanos() {
-        return leaseExpiryNanos;
+        long expiry = leaseExpiryNanos; // read first, so that it includes no gain that the next line misses
+        return expiry - readWallClock().gainedNanos();
+    }
+
+    /** Returns how much longer to wait for the renewal that follows a jump of the wall clock, or 0. */
+    public long clockGraceNanos() {
+        WallClock.Reading reading = readWallClock();
+        long end = reading.atNanos() + Math.min(timeoutNanos / 12, CLOCK_GRACE_NANOS_MAX);
+        return SessionMachine.isClockJump(reading.stepNanos(), timeoutNanos) ? Math.max(0, end - System.nanoTime()) : 0;
+    }
+
+    private WallClock.Reading readWallClock() {
+        WallClock.Reading reading = wallClock.read();
+        if (reading.gainedNanos() > gainedNanos && !closeRequested.get()) {
+            scheduleDrain(); // wake the event loop, which then renews the lease
+        }
+        return reading;
     }
 
     // ---- on callers' threads ----
@@ -356,6 +379,8 @@ public final class SessionDriver {
         List<Operation> operations = takeSubmitted();
         if (!operations.isEmpty()) {
             step(new SessionInput.Submit(operations));
+        } else if (wallClock.read().gainedNanos() > gainedNanos) {
+            step(new SessionInput.Deadline());
         }
         endTurn();
     }
@@ -403,6 +428,12 @@ public final class SessionDriver {
     private void step(SessionInput input) {
         if (turnNanos == NO_TURN) {
             turnNanos = nowNanos();
+            long gained = wallClock.read().gainedNanos();
+            long gain = gained - gainedNanos;
+            if (gain > 0) {
+                gainedNanos = gained;
+                step(new SessionInput.ClockGained(gain));
+            }
         }
         try {
             machine.step(input, turnNanos, outbox);
@@ -600,7 +631,7 @@ public final class SessionDriver {
         sessionId = machine.sessionId();
         timeoutNanos = machine.timeoutNanos();
         lastZxid = machine.lastZxid();
-        leaseExpiryNanos = baseNanos + machine.leaseExpiryNanos();
+        leaseExpiryNanos = baseNanos + machine.leaseExpiryNanos() + gainedNanos;
         state = machine.state();
     }
 

@@ -251,6 +251,77 @@ class LeaseTest {
         assertThat(rig.machine.state()).isEqualTo(ConnectionState.CONNECTED);
     }
 
+    @Test
+    void aSmallStepOfTheWallClockOnlyShortensTheLease() {
+        run(2 * TIMEOUT_MILLIS, true, 0);
+        long before = expiry();
+        gain(TIMEOUT / 7);
+        assertThat(expiry()).isEqualTo(before - TIMEOUT / 7);
+
+        run(2 * TIMEOUT_MILLIS, true, 0);
+        assertThat(shortestLease).isGreaterThan(TIMEOUT / 12);
+        assertThat(expiry() - rig.now).isGreaterThan(TIMEOUT / 4);
+        assertThat(rig.dials).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 40})
+    void aRequestThatWasSentBeforeASleepProvesThatMuchLess(int sleeps) {
+        rig.pass(1_000);
+        long readAt = rig.now;
+        rig.get("/x");
+        for (int i = 0; i < sleeps; i++) {
+            rig.pass(1);
+            gain(20 * MILLI);
+        }
+        rig.reply(rig.nextSent(), 5, MachineRig.data());
+        rig.pass(TIMEOUT_MILLIS / 3 + 1);
+        rig.pong(5);
+        sync();
+        write();
+        assertThat(expiry()).isEqualTo(readAt + TIMEOUT - sleeps * 20 * MILLI);
+    }
+
+    @Test
+    void aHandshakeThatWasSentBeforeASleepProvesNothingAndIsRepeated() {
+        MachineRig fresh = new MachineRig("a");
+        fresh.start();
+        fresh.up();
+        fresh.step(new SessionInput.ClockGained(2 * TIMEOUT));
+        fresh.accept();
+        assertThat(fresh.machine.leaseExpiryNanos()).isZero();
+        assertThat(fresh.dials).hasSize(2);
+    }
+
+    @Test
+    void afterALargeStepTheClientAwaitsItsRepliesAndRestoresTheLeaseOnANewConnection() {
+        Probe write = rig.set("/x");
+        gain(100 * TIMEOUT);
+        assertThat(rig.dials).hasSize(1);
+        run(20, false, 0);
+        assertThat(write.result()).isInstanceOf(SetData.Response.class);
+        assertThat(expiry()).isZero();
+
+        rig.up();
+        rig.accept();
+        run(30, false, 0);
+        assertThat(expiry() - rig.now).isGreaterThan(TIMEOUT * 9 / 10);
+        assertThat(rig.dials).hasSize(2);
+        assertThat(rig.log).doesNotContain("state LOST");
+    }
+
+    @Test
+    void afterALargeStepTheClientReturnsToItsServer() {
+        MachineRig three = MachineRig.connected("a", "b", "c");
+        three.step(new SessionInput.ClockGained(TIMEOUT));
+        assertThat(three.dials.get(1).hosts().get(0))
+                .isEqualTo(three.dials.get(0).hosts().get(0));
+    }
+
+    private void gain(long nanos) {
+        rig.step(new SessionInput.ClockGained(nanos));
+    }
+
     /**
      * Simulates a server that answers within a few milliseconds.
      *

@@ -21,7 +21,8 @@ import java.util.Optional;
  *       Otherwise its final {@link #unlock()} reports the loss.
  *   <li><b>A suspended lock counts as lost</b> if a call finds that its {@linkplain LockHandle#remainingLease() lease}
  *       has run out. Until then, the session cannot have expired, so reentrant calls and {@code unlock} succeed. They
- *       send no request, and do not detect that an operator has deleted the znode or killed the session.
+ *       send no request, and do not detect that an operator has deleted the znode or killed the session. If a jump of
+ *       the wall clock has ended the lease, a call first waits up to 500 ms for its renewal.
  * </ul>
  */
 public final class JavaLock extends ThreadOwnedLock<LockHandle> {

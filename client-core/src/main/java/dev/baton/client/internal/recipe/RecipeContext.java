@@ -659,6 +659,11 @@ public final class RecipeContext {
         return access().leaseExpiryNanos();
     }
 
+    /** Returns how much longer to wait for the lease renewal that follows a jump of the wall clock, or 0. */
+    public long clockGraceNanos() {
+        return access().driver().clockGraceNanos();
+    }
+
     /**
      * Keeps the session lease from running out during the next third of the session timeout. Only committed writes
      * extend the lease, so a recipe that holds or waits for something calls this every sixth of the timeout. All

@@ -137,11 +137,16 @@ public final class HeldNode {
     }
 
     /** Suspends the znode if the session lease is about to expire, and otherwise schedules the next check. */
-    synchronized void checkLease() {
+    void checkLease() {
+        checkLease(/* graceNanos= */ 0);
+    }
+
+    /** Like {@link #checkLease()}, but puts off a suspension for the given time. */
+    synchronized void checkLease(long graceNanos) {
         if (state != LockState.HELD) {
             return;
         }
-        long nanos = nanosUntilSuspension();
+        long nanos = Math.max(nanosUntilSuspension(), graceNanos);
         if (nanos > 0) {
             // Check in between too, because the lease shrinks if another server grants a shorter session timeout.
             watchdog.watch(this, Math.min(nanos, SessionLease.renewalPeriodNanos(client)));

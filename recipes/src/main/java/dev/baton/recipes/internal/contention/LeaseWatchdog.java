@@ -63,10 +63,13 @@ final class LeaseWatchdog {
             stopTimer();
             watched = List.copyOf(holders);
         }
+        // A suspension cancels tasks for good, so let the client first find out whether its clock was only stepped. The
+        // holders cannot prove an expired lease in the meantime.
+        long graceNanos = context.clockGraceNanos();
         // Call the holders without this monitor, because they acquire it while holding their own.
         for (HeldNode holder : watched) {
             try {
-                holder.checkLease();
+                holder.checkLease(graceNanos);
             } catch (Throwable e) {
                 LOG.error("internal error while checking the lease of {}", holder, e);
             }

@@ -251,4 +251,9 @@ public final class SimDriver {
     public long leaseExpiryNanos() {
         return isAlive() ? client.safeUntilNanos() : 0;
     }
+
+    /** Returns 0, because a simulated client does not compare its clocks. */
+    public long clockGraceNanos() {
+        return 0;
+    }
 }
