@@ -1,5 +1,6 @@
 package dev.baton.client.transport;
 
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
@@ -36,7 +37,7 @@ final class WallClock {
     /** Compares the clocks. Allocates and writes nothing unless their difference has changed. */
     Reading read() {
         while (true) {
-            Reading known = last.get();
+            Reading known = Objects.requireNonNull(last.get());
             long now = nanos.getAsLong();
             long lead = wallNanos() - now;
             long step = lead - known.leadNanos();
