@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 abstract class ThreadOwnedLock<H extends DistributedLease> implements Lock {
     /** The timeout of one attempt; {@code lock()} retries indefinitely. */
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofDays(1);
-
-    private static final long RENEWAL_POLL_NANOS = 1_000_000;
 
     /** The locks that the current thread holds, by the identity of the lock. */
     private static final ThreadLocal<Map<Object, Hold<?>>> HOLDS = ThreadLocal.withInitial(HashMap::new);
@@ -51,11 +48,12 @@ abstract class ThreadOwnedLock<H extends DistributedLease> implements Lock {
          * though this client has not been told yet.
          */
         boolean isLost() {
+            if (!handle.remainingLease().isZero()) {
+                return false;
+            }
             // The verdict is final, so let the client first find out whether its clock was only stepped.
-            while (handle.remainingLease().isZero()
-                    && handle instanceof NodeHandle node
-                    && node.context.clockGraceNanos() > 0) {
-                LockSupport.parkNanos(RENEWAL_POLL_NANOS);
+            if (handle instanceof NodeHandle node) {
+                node.context.awaitLeaseAfterClockJump();
             }
             return handle.remainingLease().isZero();
         }

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -662,6 +663,13 @@ public final class RecipeContext {
     /** Returns how much longer to wait for the lease renewal that follows a jump of the wall clock, or 0. */
     public long clockGraceNanos() {
         return access().driver().clockGraceNanos();
+    }
+
+    /** Blocks while there is no lease, for at most {@link #clockGraceNanos}. Ignores interrupts. */
+    public void awaitLeaseAfterClockJump() {
+        while (leaseExpiryNanos() - System.nanoTime() <= 0 && clockGraceNanos() > 0) {
+            LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
+        }
     }
 
     /**
