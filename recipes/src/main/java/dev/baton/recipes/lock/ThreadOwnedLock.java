@@ -48,6 +48,13 @@ abstract class ThreadOwnedLock<H extends DistributedLease> implements Lock {
          * though this client has not been told yet.
          */
         boolean isLost() {
+            if (!handle.remainingLease().isZero()) {
+                return false;
+            }
+            // The verdict is final, so let the client first find out whether its clock was only stepped.
+            if (handle instanceof NodeHandle node) {
+                node.context.awaitLeaseAfterClockJump();
+            }
             return handle.remainingLease().isZero();
         }
 
