@@ -121,10 +121,9 @@ public final class AdvisoryFence {
     }
 
     /** Leaves no transaction open after a failure either. */
-    @SuppressWarnings("try")
     private void outsideTransaction(Connection connection, DatabaseLocks.Action action) throws SQLException {
-        try (NetworkTimeout limit = limit(connection)) {
-            action.run();
+        try {
+            limited(connection, action);
         } catch (SQLException | RuntimeException failure) {
             try {
                 FenceCall.commitIfManual(connection);
@@ -142,12 +141,11 @@ public final class AdvisoryFence {
      *
      * @param leases outermost first
      */
-    @SuppressWarnings("try")
     public Share raise(Connection connection, List<? extends DistributedLease> leases, boolean readOnly)
             throws SQLException {
         FenceCall call = new FenceCall(this, connection, leases);
-        try (NetworkTimeout limit = limit(connection)) {
-            call.raise(readOnly);
+        try {
+            limited(connection, () -> call.raise(readOnly));
         } catch (Throwable failure) {
             call.release();
             throw failure;
@@ -155,8 +153,8 @@ public final class AdvisoryFence {
         return call::release;
     }
 
-    private NetworkTimeout limit(Connection connection) throws SQLException {
-        return NetworkTimeout.set(connection, timeout.plus(NETWORK_MARGIN));
+    private void limited(Connection connection, DatabaseLocks.Action action) throws SQLException {
+        NetworkTimeout.run(connection, timeout.plus(NETWORK_MARGIN), same -> action.run());
     }
 
     Duration sessionTimeout() {

@@ -23,12 +23,14 @@ final class Holders {
 
     /** Throws a {@link LockLostException} unless the lease had no successor when this method was called. */
     static void requireConfirmed(DistributedLease lease) {
-        for (ExclusiveHold hold : lease.exclusiveHolds()) {
-            if (!confirm(lease, hold)) {
-                throw stale(hold, "its znode no longer exists");
-            }
-        }
+        lease.exclusiveHolds().forEach(hold -> requireConfirmed(lease, hold));
         lease.requireHeld(); // the members of a cohort lock share one znode
+    }
+
+    static void requireConfirmed(DistributedLease lease, ExclusiveHold hold) {
+        if (!confirm(lease, hold)) {
+            throw stale(hold, "its znode no longer exists");
+        }
     }
 
     static LockLostException stale(ExclusiveHold hold, String why) {

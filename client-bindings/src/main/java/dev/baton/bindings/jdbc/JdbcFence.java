@@ -2,7 +2,6 @@ package dev.baton.bindings.jdbc;
 
 import dev.baton.bindings.jdbc.FenceRow.Shortcut;
 import dev.baton.client.error.BatonException;
-import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.Durations;
 import dev.baton.data.InternalApi;
@@ -350,37 +349,17 @@ public final class JdbcFence {
             // A larger stored token normally means that this holder is stale. But if the ensemble confirms that it is
             // still the holder, the tokens must have restarted from a lower value. If the lease has expired, there is
             // no need to ask the ensemble.
-            RuntimeException rejection = lease.isHeld() && confirm(lease, hold)
+            RuntimeException rejection = lease.isHeld() && Holders.confirm(lease, hold)
                     ? new TokensRestartedException(hold, stored, table.name())
-                    : stale(hold, "the table " + table + " has the newer token " + stored);
+                    : Holders.stale(hold, "the table " + table + " has the newer token " + stored);
             rejection.fillInStackTrace();
             throw rejection;
         }
         // The row was just inserted, but a later holder may have had a row that has since been deleted, so ask the
         // ensemble whether we are still the holder. The row is already locked, so anyone who acquires the lock
         // afterwards waits for this transaction.
-        if (!confirm(lease, hold)) {
-            RuntimeException rejection = stale(hold, "its znode no longer exists");
-            rejection.fillInStackTrace();
-            throw rejection;
-        }
+        Holders.requireConfirmed(lease, hold);
         Dialect.of(connection).storeToken(connection, row);
-    }
-
-    /** Asks the ensemble whether the hold still exists. While disconnected, this waits until the lease runs out. */
-    private static boolean confirm(DistributedLease lease, ExclusiveHold hold) {
-        lease.requireHeld();
-        try {
-            return hold.confirm();
-        } catch (BatonException e) {
-            lease.requireHeld();
-            throw e;
-        }
-    }
-
-    private static LockLostException stale(ExclusiveHold hold, String why) {
-        return new LockLostException(
-                new ErrorContext("fence", hold.serverPath(), 0), "token " + hold.fencingToken() + " is stale: " + why);
     }
 
     @Override

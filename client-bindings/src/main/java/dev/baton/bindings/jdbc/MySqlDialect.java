@@ -83,8 +83,7 @@ final class MySqlDialect implements Dialect {
     @Override
     public boolean isQueryTimeout(SQLException failure) {
         // A driver may also kill the query itself. MariaDB's then reports the state of an interrupted query, and
-        // MySQL's
-        // reports no state. SQLTimeoutException alone would include a login timeout.
+        // MySQL's reports no state. SQLTimeoutException alone would include a login timeout.
         return failure.getErrorCode() == MARIADB_STATEMENT_TIMEOUT
                 || failure.getErrorCode() == MYSQL_STATEMENT_TIMEOUT
                 || (failure instanceof SQLTimeoutException && Table.hasState(failure, "70100"))

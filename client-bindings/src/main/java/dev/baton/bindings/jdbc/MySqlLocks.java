@@ -11,7 +11,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -28,14 +27,11 @@ import org.slf4j.LoggerFactory;
  */
 final class MySqlLocks extends DatabaseLocks {
     private static final Logger LOG = LoggerFactory.getLogger(MySqlLocks.class);
-    private static final String SERVER = new MySqlDialect().serverExpression();
+    private static final Dialect DIALECT = new MySqlDialect();
     private static final int SLOTS = 16;
     private static final String GATE = "gate";
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(10);
     private static final int NO_SUCH_SESSION = 1094;
-
-    /** The errors for an interrupted statement, and for the statement timeouts of MariaDB and MySQL. */
-    private static final Set<Integer> WAIT_ENDED = Set.of(1317, 1969, 3024);
 
     private final String prefix;
 
@@ -70,8 +66,9 @@ final class MySqlLocks extends DatabaseLocks {
 
     private Reply attemptAt(String locking, List<String> names) throws SQLException {
         // NOW() would be the time at which the statement began.
-        String sql = "SELECT CASE WHEN " + SERVER + " = ? AND IFNULL(DATABASE(), '') = ? THEN IFNULL(" + locking
-                + ", 0) END, CAST(UNIX_TIMESTAMP(SYSDATE(3)) * 1000 AS SIGNED), CONNECTION_ID()";
+        String sql =
+                "SELECT CASE WHEN " + DIALECT.serverExpression() + " = ? AND IFNULL(DATABASE(), '') = ? THEN IFNULL("
+                        + locking + ", 0) END, CAST(UNIX_TIMESTAMP(SYSDATE(3)) * 1000 AS SIGNED), CONNECTION_ID()";
         List<String> parameters = new ArrayList<>(List.of(database.server(), database.catalog()));
         parameters.addAll(names);
         return attempt(sql, parameters);
@@ -114,7 +111,7 @@ final class MySqlLocks extends DatabaseLocks {
             queryOne(sql, List.of(first.get(0), first.get(0)), row -> row.getBoolean(1));
         } catch (SQLException e) {
             free(first);
-            if (!WAIT_ENDED.contains(e.getErrorCode())) {
+            if (!DIALECT.isQueryTimeout(e)) {
                 throw e;
             }
         }
@@ -137,10 +134,9 @@ final class MySqlLocks extends DatabaseLocks {
         free(names(locks));
     }
 
-    @SuppressWarnings("try")
     private void free(List<String> names) {
         boolean freed = false;
-        try (NetworkTimeout limit = NetworkTimeout.set(connection, RELEASE_TIMEOUT)) {
+        try (NetworkTimeout unused = NetworkTimeout.set(connection, RELEASE_TIMEOUT)) {
             queryOne("SELECT CONCAT(" + each(names, "RELEASE_LOCK(?)", ", ") + ")", names, row -> true);
             freed = true;
         } catch (SQLException | RuntimeException e) {

@@ -6,7 +6,6 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Savepoint;
 import java.util.List;
-import java.util.Set;
 
 /**
  * PostgreSQL's advisory locks. They belong to one database and end with the transaction, so they work behind PgBouncer.
@@ -14,6 +13,7 @@ import java.util.Set;
  * <p>Druid's wall filter allows system functions only in a SELECT without FROM, and {@code pg_database} nowhere.
  */
 final class PostgresLocks extends DatabaseLocks {
+    private static final Dialect DIALECT = new PostgresDialect();
     private static final String EACH_KEY = " FROM unnest(?) AS k";
     private static final String TRY_PASS = attemptAt("(SELECT bool_and(pg_try_advisory_xact_lock(k))" + EACH_KEY + ")");
     private static final String TRY_SHARE =
@@ -22,15 +22,12 @@ final class PostgresLocks extends DatabaseLocks {
             + " WHERE l.locktype = 'advisory' AND l.granted AND l.objsubid = 1";
     private static final String KEY = "(CAST(l.classid AS bigint) << 32) + CAST(l.objid AS bigint)";
 
-    /** The SQL states for a lock timeout, a statement timeout and a deadlock. */
-    private static final Set<String> WAIT_ENDED = Set.of("55P03", "57014", "40P01");
-
     PostgresLocks(Connection connection, DatabaseId database) {
         super(connection, database);
     }
 
     private static String attemptAt(String locking) {
-        return "SELECT CASE WHEN " + new PostgresDialect().serverExpression() + " = ? THEN " + locking + " END,"
+        return "SELECT CASE WHEN " + DIALECT.serverExpression() + " = ? THEN " + locking + " END,"
                 + " CAST(EXTRACT(EPOCH FROM clock_timestamp()) * 1000 AS bigint), pg_backend_pid()";
     }
 
@@ -60,7 +57,7 @@ final class PostgresLocks extends DatabaseLocks {
         try {
             apart(() -> queryOne(sql, List.of(array(keys)), row -> row.getLong(2)));
         } catch (SQLException e) {
-            if (!WAIT_ENDED.contains(String.valueOf(e.getSQLState()))) {
+            if (!DIALECT.isLockTimeout(e) && !DIALECT.isQueryTimeout(e) && !DIALECT.isConflict(e)) {
                 throw e;
             }
         }

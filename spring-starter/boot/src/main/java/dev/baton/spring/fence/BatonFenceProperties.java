@@ -1,9 +1,9 @@
 package dev.baton.spring.fence;
 
 import dev.baton.data.InternalApi;
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.SchemaInitialization;
 import java.time.Duration;
-import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

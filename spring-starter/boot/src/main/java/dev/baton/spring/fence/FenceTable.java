@@ -2,23 +2,20 @@ package dev.baton.spring.fence;
 
 import dev.baton.bindings.jdbc.DatabaseId;
 import dev.baton.bindings.jdbc.JdbcFence;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 import dev.baton.recipes.FencedLease;
 import dev.baton.spring.autoconfigure.SchemaInitialization;
 import dev.baton.spring.jdbc.RequiredTable;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /** The fence table of one data source. Thread-safe. */
 final class FenceTable {

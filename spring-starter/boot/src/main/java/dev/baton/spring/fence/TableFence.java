@@ -7,7 +7,9 @@ import dev.baton.spring.jdbc.ManagedDataSource;
 import dev.baton.spring.transaction.TrackedTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.jdbc.UncategorizedSQLException;
 
@@ -27,7 +29,11 @@ final class TableFence extends ManagerFence {
 
     @Override
     void takeOver(DataSource connections, List<FencedLease> leases, boolean readOnly) throws SQLException {
-        table.takeOver(leases, connections);
+        // The connection may lead to another primary of the same database, where a takeover would abort the outer
+        // transaction.
+        List<FencedLease> fresh = new ArrayList<>(leases);
+        fresh.removeIf(lease -> outerTables(lease).anyMatch(table::equals));
+        table.takeOver(fresh, connections);
         for (FencedLease lease : leases) {
             int nesting = nesting(lease);
             if (nesting > 0 && !readOnly) {
@@ -68,11 +74,16 @@ final class TableFence extends ManagerFence {
 
     /** Returns how many other transactions of this thread have locked a row of the lease in the same table. */
     private int nesting(FencedLease lease) {
-        return (int) TrackedTransaction.all().stream()
-                .filter(outer -> outer.beganUnder(lease)
-                        && outer.fence() instanceof TableFence other
-                        && other.table.sharesRowsWith(table, lease))
+        return (int) outerTables(lease)
+                .filter(other -> other.sharesRowsWith(table, lease))
                 .count();
+    }
+
+    /** Returns the table of each of this thread's transactions that has locked a row of the lease. */
+    private static Stream<FenceTable> outerTables(FencedLease lease) {
+        return TrackedTransaction.all().stream()
+                .filter(outer -> outer.beganUnder(lease))
+                .flatMap(outer -> outer.fence() instanceof TableFence other ? Stream.of(other.table) : Stream.empty());
     }
 
     @Override

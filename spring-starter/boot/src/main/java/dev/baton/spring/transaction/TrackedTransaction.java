@@ -201,7 +201,10 @@ public final class TrackedTransaction implements TransactionSynchronization {
 
     /** Returns whether the innermost transaction with a fence table began without the fence of a leadership. */
     public static boolean isUnfenced(FencedLease lease) {
-        return all().stream().filter(one -> one.fence != null && !one.isReadOnly() && one.fence.refusesLateLeader()).limit(1).anyMatch(one -> !one.beganUnder(lease));
+        return all().stream()
+                .filter(one -> one.fence != null && !one.isReadOnly() && one.fence.refusesLateLeader())
+                .limit(1)
+                .anyMatch(one -> !one.beganUnder(lease));
     }
 
     /** Returns null if the transaction is read-only, or its manager has no fence. */

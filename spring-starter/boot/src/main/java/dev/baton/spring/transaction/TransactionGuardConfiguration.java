@@ -1,6 +1,5 @@
 package dev.baton.spring.transaction;
 
-import dev.baton.spring.internal.AotBuild;
 import dev.baton.spring.internal.PostProcessorConfiguration;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

@@ -14,7 +14,6 @@ import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.spring.lock.LockTemplate;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -73,8 +72,7 @@ final class Applications {
                         BatonLeaderAutoConfiguration.class,
                         BatonLockAutoConfiguration.class,
                         BatonFenceAutoConfiguration.class))
-                .withPropertyValues(
-                        "baton.scope=shop", "baton.startup=wait", "baton.startup-timeout=60s");
+                .withPropertyValues("baton.scope=shop", "baton.startup=wait", "baton.startup-timeout=60s");
     }
 
     static ApplicationContextRunner runner(

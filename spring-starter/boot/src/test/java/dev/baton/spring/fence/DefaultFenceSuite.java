@@ -8,20 +8,19 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.annotation.CurrentLease;
-import dev.baton.spring.annotation.LeaderOnly;
 import dev.baton.spring.annotation.TestLease;
 import dev.baton.spring.embedded.BatonEmbeddedAutoConfiguration;
 import dev.baton.spring.fence.Applications.Job;
 import dev.baton.spring.fence.Applications.Leader;
 import dev.baton.spring.fence.Applications.Locked;
-import dev.baton.recipes.lock.Mutex;
-import java.time.Duration;
 import dev.baton.spring.lock.LockTemplate;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,10 +48,7 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
-import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
-import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
-import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -177,19 +173,18 @@ abstract class DefaultFenceSuite extends FenceSuite {
                 fail.run();
             }
         };
-        List<Runnable> failures = List.of(
-                fail,
-                () -> TransactionSynchronizationManager.registerSynchronization(failingCallback),
-                () -> {
+        List<Runnable> failures =
+                List.of(fail, () -> TransactionSynchronizationManager.registerSynchronization(failingCallback), () -> {
                     Thread.currentThread().interrupt();
                     fail.run();
                 });
         try {
             for (Runnable failure : failures) {
-                assertThatThrownBy(() -> first.stock().locked(() -> transactions.executeWithoutResult(status -> {
-                            assertThat(inAnotherThread(this::locksHeld)).isEqualTo(1);
-                            failure.run();
-                        })))
+                assertThatThrownBy(() -> first.stock()
+                                .locked(() -> transactions.executeWithoutResult(status -> {
+                                    assertThat(inAnotherThread(this::locksHeld)).isEqualTo(1);
+                                    failure.run();
+                                })))
                         .isInstanceOf(IllegalStateException.class);
                 boolean unused = Thread.interrupted();
                 assertThat(locksHeld()).isZero();
@@ -244,8 +239,8 @@ abstract class DefaultFenceSuite extends FenceSuite {
                         OpenEntityManagerInViewInterceptor.class,
                         OpenEntityManagerInViewInterceptor::new,
                         bean -> bean.setLazyInit(true))
-                .run(context -> assertThat(Job.run(context, () -> fenced(context)))
-                        .isTrue());
+                .run(context ->
+                        assertThat(Job.run(context, () -> fenced(context))).isTrue());
     }
 
     @Test
@@ -343,8 +338,8 @@ abstract class DefaultFenceSuite extends FenceSuite {
 
     @Test
     void aProviderThatReturnsItsConnectionAtTheCommitIsRefusedUnlessLocksEndThere() {
-        var settings = Map.of(
-                "hibernate.connection.handling_mode", "DELAYED_ACQUISITION_AND_RELEASE_AFTER_TRANSACTION");
+        var settings =
+                Map.of("hibernate.connection.handling_mode", "DELAYED_ACQUISITION_AND_RELEASE_AFTER_TRANSACTION");
         try (EntityManagerFactory factory = entitiesOf(pool, settings)) {
             if (url.startsWith("jdbc:postgresql")) {
                 application(() -> new JpaTransactionManager(factory), Locked.class)

@@ -3,8 +3,6 @@ package dev.baton.spring.fence;
 import static dev.baton.spring.fence.Applications.transact;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.verifyNoInteractions;
 
 import dev.baton.spring.TestServer;
 import dev.baton.spring.fence.Applications.Job;
@@ -13,8 +11,6 @@ import dev.baton.spring.fence.BatonFenceAutoConfigurationTest.BrokerTransactions
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.transaction.Status;
 import jakarta.transaction.UserTransaction;
-import org.mockito.invocation.InvocationOnMock;
-import org.mockito.stubbing.Answer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -22,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -32,6 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.aop.MethodBeforeAdvice;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -129,9 +127,12 @@ class DefaultFencesTest {
 
     @Test
     void anApplicationWithoutLocksDoesNotTouchItsDataSource() {
-        DataSource source = mock(DataSource.class);
-        with(source, Job.class).run(context -> assertThat(context).hasNotFailed());
-        verifyNoInteractions(source);
+        List<String> calls = new CopyOnWriteArrayList<>();
+        ProxyFactory source = new ProxyFactory(inMemory);
+        source.addAdvice((MethodBeforeAdvice) (method, arguments, target) -> calls.add(method.getName()));
+        with((DataSource) source.getProxy(), Job.class)
+                .run(context -> assertThat(context).hasNotFailed());
+        assertThat(calls).isEmpty();
     }
 
     @Test
@@ -164,28 +165,17 @@ class DefaultFencesTest {
 
     @Test
     void jtaIsRefusedForLocksOnly() {
-        isRefusedForLocksOnly(
-                () -> {
-                    UserTransaction transaction = mock(
-                            UserTransaction.class, new StatusOfTransaction());
-                    return new JtaTransactionManager(transaction);
-                },
-                "JTA");
-    }
-
-    /** Answers for a JTA transaction that only knows whether it has begun. */
-    private static final class StatusOfTransaction implements Answer<Object> {
-        private final ThreadLocal<Boolean> active = ThreadLocal.withInitial(() -> false);
-
-        @Override
-        public Object answer(InvocationOnMock call) {
+        // This transaction only knows whether it has begun.
+        ThreadLocal<Boolean> active = ThreadLocal.withInitial(() -> false);
+        UserTransaction transaction = ProxyFactory.getProxy(UserTransaction.class, (MethodInterceptor) call -> {
             String name = call.getMethod().getName();
             if (name.equals("getStatus")) {
                 return active.get() ? Status.STATUS_ACTIVE : Status.STATUS_NO_TRANSACTION;
             }
             active.set(name.equals("begin"));
-            return null;
-        }
+            return name.equals("toString") ? "transaction" : null;
+        });
+        isRefusedForLocksOnly(() -> new JtaTransactionManager(transaction), "JTA");
     }
 
     @Test

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.baton.bindings.jdbc.JdbcFence;
-import dev.baton.bindings.jdbc.TokensRestartedException;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.recipes.FencedLease;
@@ -32,8 +30,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import org.springframework.util.function.ThrowingConsumer;
-import org.springframework.util.function.ThrowingFunction;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -53,18 +49,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.aop.MethodBeforeAdvice;
-import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.orm.jpa.EntityManagerFactoryUtils;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
@@ -76,6 +68,7 @@ import org.springframework.transaction.support.TransactionCallback;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.function.ThrowingConsumer;
 import org.springframework.util.function.ThrowingSupplier;
 
 /** Checks automatic fencing with two instances of an application. Subclasses choose the fence and the database. */
@@ -272,8 +265,8 @@ abstract class FenceSuite {
         return pause;
     }
 
-    List<Integer> pointsThatLoseAnUpdate(Instance holder, Instance successor, Style style, Loss loss, Executable cleanUp)
-            throws Exception {
+    List<Integer> pointsThatLoseAnUpdate(
+            Instance holder, Instance successor, Style style, Loss loss, Executable cleanUp) throws Exception {
         List<Integer> losing = new ArrayList<>();
         int point = 1;
         for (; ; point++) {
@@ -297,7 +290,8 @@ abstract class FenceSuite {
      *
      * @return the number of confirmed sales, or 0 if the update finishes before reaching that point
      */
-    private int race(Instance holder, Instance successor, Style style, int point, Loss loss, Executable cleanUp) throws Exception {
+    private int race(Instance holder, Instance successor, Style style, int point, Loss loss, Executable cleanUp)
+            throws Exception {
         assertThatNoException().isThrownBy(cleanUp::execute);
         CompletableFuture<FencedLease> paused = new CompletableFuture<>();
         CompletableFuture<Void> resume = new CompletableFuture<>();
@@ -402,7 +396,8 @@ abstract class FenceSuite {
                 case SECOND_TENANT ->
                     stock.locked(() -> {
                         PausableDataSource.routed(
-                                otherDatabase, () -> instance.transactions("jdbc").execute(status -> null));
+                                otherDatabase,
+                                () -> instance.transactions("jdbc").execute(status -> null));
                         sellInTwoTransactions();
                     });
                 case LATE_ROUTE -> {

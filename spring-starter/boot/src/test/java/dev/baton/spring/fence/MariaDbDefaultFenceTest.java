@@ -11,12 +11,17 @@ class MariaDbDefaultFenceTest extends DefaultFenceSuite {
 
     @Override
     boolean hasWaiter() {
-        return count("select count(*) from information_schema.processlist where state = 'User lock'") > 0 || database.queryForObject("show global status like 'Innodb_row_lock_current_waits'", (row, index) -> row.getInt(2) > 0);
+        return count("select count(*) from information_schema.processlist where state = 'User lock'") > 0
+                || database.queryForObject(
+                        "show global status like 'Innodb_row_lock_current_waits'", (row, index) -> row.getInt(2) > 0);
     }
 
     @Override
     int locksHeld() {
         // Only a plugin lists the locks, so ask for those of the paths that the tests use.
-        return count("select count(is_used_lock(concat('baton.', left(sha2(db, 256), 16), '.', left(sha2(path, 256), 16), '.', slot)))" + " from (select 'shop' db union select 'other') dbs, (select '/locks/stock' path union select '/locks/work'" + " union select '/leaders/shop/billing' union select '/jobs/shop/report/lock') paths, (select 'gate' slot union select seq from seq_0_to_15) slots");
+        return count(
+                "select count(is_used_lock(concat('baton.', left(sha2(db, 256), 16), '.', left(sha2(path, 256), 16), '.', slot)))"
+                        + " from (select 'shop' db union select 'other') dbs, (select '/locks/stock' path union select '/locks/work'"
+                        + " union select '/scopes/shop/leaders/billing' union select '/scopes/shop/jobs/report/lock') paths, (select 'gate' slot union select seq from seq_0_to_15) slots");
     }
 }

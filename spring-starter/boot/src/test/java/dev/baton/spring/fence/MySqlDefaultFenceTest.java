@@ -11,7 +11,8 @@ class MySqlDefaultFenceTest extends DefaultFenceSuite {
 
     @Override
     boolean hasWaiter() {
-        return count("select count(*) from information_schema.processlist where state = 'User lock'") > 0 || count("select count(*) from performance_schema.data_lock_waits") > 0;
+        return count("select count(*) from information_schema.processlist where state = 'User lock'") > 0
+                || count("select count(*) from performance_schema.data_lock_waits") > 0;
     }
 
     @Override

@@ -1,17 +1,17 @@
 package dev.baton.spring.fence;
 
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
-import java.lang.reflect.Method;
-import java.sql.ResultSet;
 import java.util.concurrent.atomic.AtomicLong;
-import org.springframework.util.function.ThrowingConsumer;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.util.function.ThrowingConsumer;
 
 /** Runs the calling thread's action before and after each statement and each commit. */
 final class PausableDataSource extends DelegatingDataSource {

@@ -127,7 +127,8 @@ class PostgresFenceTest extends ServerFenceSuite {
 
     @Test
     void aListenerThatAShutdownInterruptsDuringAStatementRollsBack() throws Exception {
-        try (ConfigurableApplicationContext context = start(kind(), List.of(Sales.class), "spring.lifecycle.timeout-per-shutdown-phase=1s")
+        try (ConfigurableApplicationContext context = start(
+                                kind(), List.of(Sales.class), "spring.lifecycle.timeout-per-shutdown-phase=1s")
                         .context();
                 Connection blocker = lockTheRow();
                 WorkQueue<String> queue = WorkQueue.on(first.client(), "/queues/sales", DataCodec.utf8())) {

@@ -1,81 +1,35 @@
 package dev.baton.spring.fence;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.awaitility.Awaitility.await;
 
-import com.zaxxer.hikari.HikariDataSource;
 import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.bindings.jdbc.TokensRestartedException;
-import dev.baton.client.BatonClient;
-import dev.baton.client.DataCodec;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
-import dev.baton.recipes.lock.LockHandle;
-import dev.baton.recipes.lock.Mutex;
-import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.annotation.CurrentLease;
-import dev.baton.spring.intercept.LeaseScope;
-import dev.baton.spring.lock.LockTemplate;
 import dev.baton.testing.ClientPause;
-import dev.baton.testing.EmbeddedBaton;
-import jakarta.persistence.EntityManager;
-import jakarta.persistence.EntityManagerFactory;
-import java.lang.reflect.Proxy;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.hibernate.FlushMode;
-import org.hibernate.Session;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.MethodBeforeAdvice;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.boot.Banner;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.orm.jpa.EntityManagerFactoryUtils;
-import org.springframework.orm.jpa.EntityManagerHolder;
-import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
-import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
-import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
-import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.support.TransactionCallback;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.util.function.ThrowingSupplier;
 
 /** Checks the fence that {@code baton.fence.enabled=true} selects. It also holds if a lease is wrong. */
 abstract class TableFenceSuite extends FenceSuite {
@@ -90,9 +44,12 @@ abstract class TableFenceSuite extends FenceSuite {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"TOKEN_COLUMN", "SECOND_TENANT", "LATE_ROUTE"})
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"TOKEN_COLUMN", "SECOND_TENANT", "LATE_ROUTE"})
     void noUpdateIsLostWhereverTheHolderPauses(Style style) throws Exception {
-        assertThat(pointsThatLoseAnUpdate(first, second, style, this::revokeSilently, () -> {})).isEmpty();
+        assertThat(pointsThatLoseAnUpdate(first, second, style, this::revokeSilently, () -> {}))
+                .isEmpty();
     }
 
     @Test
@@ -128,7 +85,8 @@ abstract class TableFenceSuite extends FenceSuite {
     @ParameterizedTest
     @EnumSource(names = {"JDBC", "READ_ONLY_THEN_WRITE"})
     void noUpdateIsLostIfTheTableIsCleanedUpAllTheTime(Style style) throws Exception {
-        assertThat(pointsThatLoseAnUpdate(first, second, style, this::revokeSilently, this::removeAllUnusedRows)).isEmpty();
+        assertThat(pointsThatLoseAnUpdate(first, second, style, this::revokeSilently, this::removeAllUnusedRows))
+                .isEmpty();
     }
 
     @Test
