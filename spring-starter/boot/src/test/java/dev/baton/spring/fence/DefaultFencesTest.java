@@ -8,6 +8,7 @@ import dev.baton.spring.TestServer;
 import dev.baton.spring.fence.Applications.Job;
 import dev.baton.spring.fence.Applications.Locked;
 import dev.baton.spring.fence.BatonFenceAutoConfigurationTest.BrokerTransactions;
+import dev.baton.spring.lock.LockTemplate;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.transaction.Status;
 import jakarta.transaction.UserTransaction;
@@ -104,10 +105,11 @@ class DefaultFencesTest {
 
     @Test
     void nothingHappensWithoutJdbcOrWithABroker() {
-        ApplicationContextRunner broker =
-                Applications.runner(server.connectString(), BrokerTransactions::new, Locked.class);
-        runsUnderALock(broker);
-        runsUnderALock(broker.withClassLoader(new FilteredClassLoader("org.springframework.jdbc")));
+        runsUnderALock(Applications.runner(server.connectString(), BrokerTransactions::new, Locked.class));
+        Applications.runner(server.connectString(), BrokerTransactions::new)
+                .withClassLoader(new FilteredClassLoader("org.springframework.jdbc"))
+                .run(context -> assertThat(context.getBean(LockTemplate.class).call("work", () -> transact(context)))
+                        .isTrue());
     }
 
     @Test

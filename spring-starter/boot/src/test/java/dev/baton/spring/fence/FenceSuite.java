@@ -502,6 +502,7 @@ abstract class FenceSuite {
 
         CompletableFuture<Integer> successor = under(holders.get(), transactions, outer -> {
             Connection aborted = DataSourceUtils.getConnection(source);
+            outer.setRollbackOnly();
             return transactions.execute(nested -> {
                 assertThatNoException().isThrownBy(aborted::rollback);
                 return sellWhileASuccessorBegins(holders);
