@@ -137,7 +137,7 @@ final class MySqlLocks extends DatabaseLocks {
     private void free(List<String> names) {
         boolean freed = false;
         try (NetworkTimeout unused = NetworkTimeout.set(connection, RELEASE_TIMEOUT)) {
-            queryOne("SELECT CONCAT(" + each(names, "RELEASE_LOCK(?)", ", ") + ")", names, row -> true);
+            callOnEach("RELEASE_LOCK(?)", names);
             freed = true;
         } catch (SQLException | RuntimeException e) {
             LOG.debug("cannot release the fence's locks; closing the connection instead", e);
@@ -146,6 +146,11 @@ final class MySqlLocks extends DatabaseLocks {
                 abort();
             }
         }
+    }
+
+    /** Unlike CONCAT or an operator, CONCAT_WS goes on after a call that returns null. */
+    private void callOnEach(String call, List<String> names) throws SQLException {
+        queryOne("SELECT CONCAT_WS(',', " + each(names, call, ", ") + ")", names, row -> true);
     }
 
     private void abort() {
@@ -210,7 +215,7 @@ final class MySqlLocks extends DatabaseLocks {
     void whileEnding(List<Long> keys, Action action) throws SQLException {
         List<String> gates = gates(keys);
         try {
-            queryOne("SELECT CONCAT(" + each(gates, "GET_LOCK(?, 0)", ", ") + ")", gates, row -> true);
+            callOnEach("GET_LOCK(?, 0)", gates);
             action.run();
         } finally {
             free(gates);

@@ -14,7 +14,7 @@ import java.util.List;
  */
 final class PostgresLocks extends DatabaseLocks {
     private static final Dialect DIALECT = new PostgresDialect();
-    private static final String EACH_KEY = " FROM unnest(?) AS k";
+    private static final String EACH_KEY = " FROM unnest(CAST(? AS bigint[])) AS k";
     private static final String TRY_PASS = attemptAt("(SELECT bool_and(pg_try_advisory_xact_lock(k))" + EACH_KEY + ")");
     private static final String TRY_SHARE =
             attemptAt("(SELECT bool_and(pg_try_advisory_xact_lock_shared(k))" + EACH_KEY + ")");
@@ -101,7 +101,7 @@ final class PostgresLocks extends DatabaseLocks {
         List<String> found = queryOne(settings, List.of(), row -> List.of(row.getString(1), row.getString(2)));
         boolean hasStandby = !found.get(1).isEmpty();
         String sql = "SELECT DISTINCT l.pid, l.virtualtransaction, a.usename, a.state, a.wait_event" + GRANTED
-                + " AND a.datname = ? AND " + KEY + " = ANY(?)" + mode;
+                + " AND a.datname = ? AND " + KEY + " = ANY(CAST(? AS bigint[]))" + mode;
         return query(sql, List.of(found.get(0), array(keys)), row -> {
             boolean hidden = row.getString(4) == null;
             boolean committing = "SyncRep".equals(row.getString(5));

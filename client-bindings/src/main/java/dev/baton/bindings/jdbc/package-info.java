@@ -1,5 +1,5 @@
 /**
- * Support for relational databases: a fence that keeps former lock holders out, and a transactional outbox for work
+ * Support for relational databases: fences that keep former lock holders out, and a transactional outbox for work
  * queues. Requires {@code baton-recipes}.
  */
 @NullMarked

@@ -360,6 +360,16 @@ abstract class AdvisoryFenceSuite {
     }
 
     @Test
+    void theDriversOtherWayOfSendingParametersWorksToo() throws SQLException {
+        String option = database.dialect().equals("mysql") ? "useServerPrepStmts=true" : "preferQueryMode=simple";
+        begin(patient, connect(), new Lease());
+        AdvisoryFence unchecked = new AdvisoryFence(() -> Duration.ZERO, LONG, true);
+        begin(unchecked, connect(new TestDatabase(database.url() + "&" + option)), new Lease())
+                .commit();
+        assertThatNoLockIsHeld();
+    }
+
+    @Test
     void aSessionIsEndedAfterHalfOfAShortTimeout() throws SQLException {
         begin(patient, connect(), new Lease());
         begin(new AdvisoryFence(() -> LONG, SHORT, true), connect(), new Lease())

@@ -413,6 +413,7 @@ class JdbcFenceTest {
                 if (available) {
                     sql.executeUpdate("update stock set quantity = quantity - 1 where item = 'tea'");
                 }
+                JdbcFence.DEFAULT.checkBeforeCommit(connection, lock);
                 connection.commit();
                 return available;
             } finally {

@@ -99,6 +99,15 @@ abstract class NamedLocksSuite extends AdvisoryFenceSuite {
     }
 
     @Test
+    void aReleaseGoesOnAfterALockThatNobodyHolds() throws SQLException {
+        DatabaseLocks locks = AdvisoryFence.locksOf(connect(), false);
+        DatabaseLocks.Lock held = new DatabaseLocks.Lock(DatabaseLocks.keyOf(path), 0);
+        locks.tryShare(List.of(held));
+        locks.release(List.of(new DatabaseLocks.Lock(1, 0), held));
+        assertThatNoLockIsHeld();
+    }
+
+    @Test
     void aThousandKeysFitIntoOneCall() throws SQLException {
         Lease[] leases =
                 IntStream.range(0, 1_000).mapToObj(i -> new Lease(path + i)).toArray(Lease[]::new);

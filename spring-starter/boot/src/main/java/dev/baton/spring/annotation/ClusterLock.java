@@ -34,8 +34,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *   <li><b>Lock lost:</b> the transaction rolls back if the client cannot prove before the commit that it holds the
  *       lock, and the caller gets a {@link dev.baton.recipes.LockLostException}. A method without a transaction runs to
  *       completion before the exception is thrown.
- *   <li><b>Fencing:</b> a holder can still pause right before its commit. Set {@code baton.fence.enabled=true} to keep
- *       it from overlapping with its successor. For other resources, use {@link CurrentLease#fencingToken()}.
+ *   <li><b>Fencing:</b> a holder can still pause right before its commit. The database fence keeps its JDBC or JPA
+ *       transaction from overlapping with its successor's. For other resources, use {@link CurrentLease#fencingToken()}.
  *   <li><b>Threads:</b> the calling thread waits for the lock and runs the method.
  *   <li><b>Futures:</b> if the method returns a {@code CompletableFuture} or a {@code CompletionStage}, the lock is
  *       held until that completes, even if the caller cancels the returned future.

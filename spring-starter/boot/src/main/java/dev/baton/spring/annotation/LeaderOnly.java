@@ -36,7 +36,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       {@code OnRevokedEvent} at its end. The role is the name of the election, so endpoints with this role run only
  *       on the leader. The source is the {@link dev.baton.recipes.leader.LeaderLatch}.
  *   <li><b>Transactions:</b> the call fails with an {@link IllegalStateException} if a read-write method would join a
- *       transaction that is read-only or has ended, or if the fence is enabled and the caller's open transaction lacks it.
+ *       transaction that is read-only or has ended, or if the fence table is in use and the caller's open transaction lacks it.
  *   <li><b>Errors:</b> exceptions propagate to the caller. The instance remains the leader.
  * </ul>
  *

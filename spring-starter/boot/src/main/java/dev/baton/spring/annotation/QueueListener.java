@@ -27,7 +27,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       listener waits at most 50 ms for its locks, for five times as long as that wait. A
  *       {@link LockNotAcquiredException} from inside the method is an ordinary failure.
  *   <li><b>Transactions:</b> the call goes through the bean's proxy, so a {@code @Transactional} method commits before
- *       the acknowledgment. The item is the {@link CurrentLease}, so the database fence applies if it is enabled.
+ *       the acknowledgment. The item is the {@link CurrentLease}, so the database fence applies.
  *       In a transaction, {@code WorkItem.ack()} takes effect when the method ends, and only if the transaction has
  *       committed. {@code fail} and {@code release} take effect immediately, and the transaction then rolls back.
  *   <li><b>Graceful shutdown:</b> listeners start when the application is ready, and keep the JVM alive. On shutdown, they stop taking items,

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The lease does not lock anything and is rejected by a JDBC fence, so do not use it in production code. Close it on
+ * <p>The lease does not lock anything and is rejected by the fence table, so do not use it in production code. Close it on
  * the thread that opened it. All other methods are thread-safe.
  */
 public final class TestLease implements FencedLease, AutoCloseable {
