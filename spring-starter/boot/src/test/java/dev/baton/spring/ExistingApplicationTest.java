@@ -138,6 +138,7 @@ class ExistingApplicationTest {
                             "batonWorkQueues",
                             // shared by the annotations
                             "batonKeepAlive",
+                            "batonTransactionFences",
                             "batonRecipeBeans",
                             "batonShutdownOrder",
                             "batonTransactionGuard",

@@ -87,6 +87,7 @@ class MetadataTest {
             Map.entry("baton.embedded.port", "2181"),
             Map.entry("baton.embedded.data-dir", "data"),
             Map.entry("baton.fence.enabled", "true"),
+            Map.entry("baton.fence.end-sessions", "false"),
             Map.entry("baton.fence.initialize-schema", "always"),
             Map.entry("baton.fence.table-name", "fences"),
             Map.entry("baton.fence.timeout", "7s"),

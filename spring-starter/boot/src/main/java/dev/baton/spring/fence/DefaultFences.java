@@ -105,13 +105,15 @@ final class DefaultFences implements Fence.Factory {
         checkOnce();
     }
 
-    /** The annotations of lazy beans can be found before or after {@link #initialize}. */
+    /**
+     * The annotations of lazy beans can be found before or after {@link #initialize}. A lazy manager stays lazy, and is
+     * checked at its first transaction.
+     */
     private void checkOnce() {
         if (required
                 && initialized
                 && !checked.getAndSet(true)
                 && beans.getBeanNamesForType(BatonClient.class).length > 0) {
-            beans.getBeansOfType(TransactionManager.class); // creates the managers that are initialized lazily
             fences.forEach(this::check);
         }
     }
@@ -143,7 +145,10 @@ final class DefaultFences implements Fence.Factory {
     /** Fails the transaction that this thread is beginning on a manager without a fence, if its leases require one. */
     void refuseIfRequired(String name, String problem, @Nullable SQLException cause) {
         if (isRequiredIn(LeaseScope.current())) {
-            throw new CannotCreateTransactionException(reason(name, problem) + ". " + REMEDY, cause);
+            String message = reason(name, problem) + ". " + REMEDY;
+            throw cause == null
+                    ? new CannotCreateTransactionException(message)
+                    : new CannotCreateTransactionException(message, cause);
         }
         if (reported.add(name)) {
             LOG.info("jobs and listeners run without a fence: {}", reason(name, problem));

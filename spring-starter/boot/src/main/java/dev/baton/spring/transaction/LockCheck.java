@@ -73,8 +73,7 @@ public final class LockCheck implements TransactionSynchronization {
     static void addToTransaction(ConfigurableBeanFactory beans) {
         if (TransactionSynchronizationManager.hasResource(KEY)) {
             // A lock that was never unlocked must not fail the thread's next application, as in a test suite. But a
-            // task
-            // that goes on while its own application shuts down has lost its lock.
+            // task that goes on while its own application shuts down has lost its lock.
             ofThread().removeIf(check -> !isOpen(check.client) && !hasClosedClient(beans));
             ofThread().forEach(TransactionSynchronizationManager::registerSynchronization);
             unbindIfEmpty();

@@ -209,18 +209,29 @@ class BeanOrderTest {
     }
 
     /** Spring AOT chooses the beans during the build, and ignores the properties that are set later. */
-    @ParameterizedTest
-    @CsvSource({"baton.fence.enabled", "baton.outbox.enabled"})
-    void aSwitchThatComesAfterTheBeansWereChosenIsRefused(String property) {
-        runner.withBean(JdbcTransactionManager.class, () -> manager)
+    @Test
+    void theOutboxIsRefusedIfItIsEnabledAfterTheBeansWereChosen() {
+        withLateSwitch("baton.outbox.enabled")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("baton.outbox.enabled")
+                        .hasStackTraceContaining("AOT"));
+    }
+
+    @Test
+    void theFenceCanBeChosenAfterTheBeans() {
+        withLateSwitch("baton.fence.enabled")
+                .run(context -> context.getBean(Service.class)
+                        .locked(() -> assertThat(sql.queryForList("select * from baton_fence"))
+                                .hasSize(1)));
+    }
+
+    private ApplicationContextRunner withLateSwitch(String property) {
+        return runner.withBean(JdbcTransactionManager.class, () -> manager)
                 .withSystemProperties(property + "=false", "spring.aot.enabled=false")
                 .withInitializer(context -> context.addBeanFactoryPostProcessor(beans -> {
                     System.setProperty(property, "true");
                     System.setProperty("spring.aot.enabled", "true");
-                }))
-                .run(context -> assertThat(context)
-                        .getFailure()
-                        .hasStackTraceContaining(property)
-                        .hasStackTraceContaining("AOT"));
+                }));
     }
 }
