@@ -34,8 +34,9 @@ final class DefaultFence extends ManagerFence {
 
     private record Handling(@Nullable DataSource lazyRouter, boolean keepsConnection) {}
 
-    /** Whether a database has turned out to have no fence. Leases that do not require one then go without. */
-    private volatile boolean unsupported;
+    /** Set from {@link #takeOver} until {@link #raise} if the thread's transaction goes without a fence. */
+    @SuppressWarnings("ThreadLocalUsage") // each manager has its own transaction
+    private final ThreadLocal<Boolean> unfenced = new ThreadLocal<>();
 
     DefaultFence(DefaultFences fences, AdvisoryFence fence, String name, ManagedDataSource managed) {
         super(managed);
@@ -48,7 +49,7 @@ final class DefaultFence extends ManagerFence {
 
     @Override
     List<FencedLease> leases() {
-        return unsupported && !fences.isRequiredIn(LeaseScope.current()) ? List.of() : realLeases();
+        return realLeases();
     }
 
     static List<FencedLease> realLeases() {
@@ -64,10 +65,12 @@ final class DefaultFence extends ManagerFence {
 
     @Override
     void takeOver(DataSource connections, List<FencedLease> leases, boolean readOnly) throws SQLException {
+        unfenced.remove();
         try {
             onConnection(connections, connection -> fence.pass(connection, leases));
         } catch (SQLFeatureNotSupportedException e) {
-            goWithout(e);
+            refuseIfRequired(e);
+            unfenced.set(true);
         }
     }
 
@@ -96,13 +99,17 @@ final class DefaultFence extends ManagerFence {
 
     @Override
     Raised raise(List<FencedLease> leases, boolean readOnly) throws SQLException {
+        if (unfenced.get() != null) {
+            unfenced.remove();
+            return Raised.NONE;
+        }
         try {
             Connection connection = connection();
             if (needsFence(connection)) {
                 return new Shared(fence.raise(connection, leases, readOnly));
             }
         } catch (SQLFeatureNotSupportedException e) {
-            goWithout(e);
+            refuseIfRequired(e);
         }
         return Raised.NONE;
     }
@@ -125,8 +132,7 @@ final class DefaultFence extends ManagerFence {
         return !EMBEDDED.matcher(String.valueOf(database.getURL())).lookingAt();
     }
 
-    private void goWithout(SQLFeatureNotSupportedException problem) {
+    private void refuseIfRequired(SQLFeatureNotSupportedException problem) {
         fences.refuseIfRequired(name, String.valueOf(problem.getMessage()), problem);
-        unsupported = true;
     }
 }

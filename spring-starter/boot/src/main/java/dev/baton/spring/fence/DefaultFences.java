@@ -133,7 +133,7 @@ final class DefaultFences implements Fence.Factory {
     }
 
     /** Returns whether the transactions in a scope must not run without a fence. */
-    boolean isRequiredIn(@Nullable LeaseScope innermost) {
+    private boolean isRequiredIn(@Nullable LeaseScope innermost) {
         for (LeaseScope scope = innermost; scope != null; scope = scope.outer()) {
             if (required || (scope.holder() != null && scope.holder().isTask())) {
                 return true;

@@ -244,6 +244,25 @@ abstract class DefaultFenceSuite extends FenceSuite {
     }
 
     @Test
+    void aJobIsFencedAgainAfterADatabaseHasRefusedTheFence() {
+        AtomicBoolean refusing = new AtomicBoolean(true);
+        DataSource moody = new DelegatingDataSource(pool) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                return refusing.get() ? DefaultFencesTest.posingAs("Oracle", url, connection) : connection;
+            }
+        };
+        application(moody, Job.class)
+                .run(context -> assertThat(Job.run(context, () -> {
+                            assertThat(fenced(context)).isFalse();
+                            refusing.set(false);
+                            return fenced(context);
+                        }))
+                        .isTrue());
+    }
+
+    @Test
     void aTestLeaseRunsItsTransactions() {
         try (TestLease lease = TestLease.open(42)) {
             first.transactions("jdbc").executeWithoutResult(status -> write((int) lease.fencingToken()));

@@ -76,7 +76,7 @@ class DefaultFencesTest {
 
     /** Wraps a data source, a connection or its metadata. */
     @SuppressWarnings("unchecked")
-    private static <T> T posingAs(String product, String url, T target) {
+    static <T> T posingAs(String product, String url, T target) {
         ProxyFactory proxy = new ProxyFactory(target);
         proxy.addAdvice((MethodInterceptor) call -> switch (call.getMethod().getName()) {
             case "getDatabaseProductName" -> product;
