@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         showDefaultValues = true,
         description = "Runs a small bank on PostgreSQL, freezes lock holders at random, and counts lost updates.",
-        footer = "Exits with 1 if the bank loses an update with Baton's fence.")
+        footer = "Exits with 1 if the bank loses an update with Baton's defaults or its table fence.")
 public final class BankCommand implements Callable<Integer> {
     static final List<String> SMALL_JVM = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
@@ -39,8 +39,13 @@ public final class BankCommand implements Callable<Integer> {
     @Option(names = "--protections", split = ",", description = "Any of ${COMPLETION-CANDIDATES}.")
     List<Protection> protections = List.of(Protection.values());
 
-    @Option(names = "--freezes", description = "Freezes per trial. Baton's fence gets four times as many.")
+    @Option(
+            names = "--freezes",
+            description = "Freezes per trial. Baton's defaults and its table fence get four times as many.")
     int freezes = 50;
+
+    @Option(names = "--no-idle-timeout", description = "Leaves PostgreSQL's idle_in_transaction_session_timeout off.")
+    boolean noIdleTimeout;
 
     @Option(names = "--logs", description = "The directory for the logs of the tellers.")
     Path logs = Path.of("target", "bank");
@@ -64,7 +69,7 @@ public final class BankCommand implements Callable<Integer> {
         return Servers.run(apache, /* durable= */ false, servers -> runTrials(servers) ? 0 : 1);
     }
 
-    /** Returns false if an update was lost with Baton's fence. */
+    /** Returns false if an update was lost with one of Baton's fences. */
     private boolean runTrials(Servers servers) throws Exception {
         PrintWriter out = spec.commandLine().getOut();
         out.println("| Library | Protection | Freezes | Deposits | Stopped | Failed | Stale writes | Lost deposits |");
@@ -73,14 +78,15 @@ public final class BankCommand implements Callable<Integer> {
         for (Library library : libraries) {
             for (Protection protection :
                     protections.stream().filter(library::supports).toList()) {
-                boolean batonsFence = library == Library.BATON && protection == Protection.FENCE;
+                boolean batonsFence = library == Library.BATON
+                        && (protection == Protection.DEFAULT || protection == Protection.FENCE);
                 int count = batonsFence ? 4 * freezes : freezes;
-                Trial.Result result = Trial.run(library, protection, count, servers, logs);
+                Trial.Result result = Trial.run(library, protection, count, !noIdleTimeout, servers, logs);
                 safe &= !batonsFence || (result.staleWrites() == 0 && result.lostDeposits() == 0);
                 out.printf(
                         Locale.ROOT,
                         "| %s | %s | %d | %,d | %d | %d | %d | %,d |%n",
-                        library.label,
+                        library.label(protection),
                         protection.name().toLowerCase(Locale.ROOT),
                         count,
                         result.deposits(),

@@ -10,7 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 
-/** Baton's {@link Mutex}, with its {@link JdbcFence}. */
+/** Baton's {@link Mutex} without Spring, and the table of its {@link JdbcFence}. */
 final class BatonLocks implements Locks {
     private final BatonClient client;
 
@@ -33,6 +33,16 @@ final class BatonLocks implements Locks {
         public boolean fence(Connection transaction) throws SQLException {
             try {
                 JdbcFence.DEFAULT.raise(transaction, lock);
+                return true;
+            } catch (LockLostException stale) {
+                return false;
+            }
+        }
+
+        @Override
+        public boolean checkBeforeCommit(Connection transaction) throws SQLException {
+            try {
+                JdbcFence.DEFAULT.checkBeforeCommit(transaction, lock);
                 return true;
             } catch (LockLostException stale) {
                 return false;

@@ -29,19 +29,23 @@ final class Instances implements AutoCloseable {
     List<ConfigurableApplicationContext> of(Class<?> source, String... properties) {
         var instances = running.computeIfAbsent(new Application(source, List.of(properties)), key -> new ArrayList<>());
         while (instances.size() < PER_APPLICATION) {
-            instances.add(new SpringApplicationBuilder(Defaults.class, source)
-                    .web(WebApplicationType.NONE)
-                    .registerShutdownHook(false)
-                    .initializers(context -> context.getBeanFactory().registerSingleton("servers", servers))
-                    .properties(
-                            "spring.application.name=bank",
-                            "spring.main.banner-mode=off",
-                            "spring.datasource.url=" + servers.postgres(),
-                            "baton.connect-string=" + servers.zooKeeper())
-                    .properties(properties)
-                    .run());
+            instances.add(
+                    application(servers).sources(source).properties(properties).run());
         }
         return instances;
+    }
+
+    /** Returns an application that has only its auto-configured beans and the addresses of the servers. */
+    static SpringApplicationBuilder application(Servers servers) {
+        return new SpringApplicationBuilder(Defaults.class)
+                .web(WebApplicationType.NONE)
+                .registerShutdownHook(false)
+                .initializers(context -> context.getBeanFactory().registerSingleton("servers", servers))
+                .properties(
+                        "spring.application.name=bank",
+                        "spring.main.banner-mode=off",
+                        "spring.datasource.url=" + servers.postgres(),
+                        "baton.connect-string=" + servers.zooKeeper());
     }
 
     @Override

@@ -4,19 +4,27 @@ import javax.sql.DataSource;
 
 /** The libraries that are compared. */
 enum Library {
-    BATON("Baton"),
+    BATON("Baton, bare Mutex"),
     CURATOR("Curator"),
     REDISSON("Redisson"),
     SPRING("Spring Integration");
 
-    final String label;
+    private final String label;
 
     Library(String label) {
         this.label = label;
     }
 
     boolean supports(Protection protection) {
-        return this != SPRING || protection != Protection.FENCE; // its lock has no token
+        return switch (protection) {
+            case DEFAULT -> this == BATON; // the others have no protection by default, which is the row NONE
+            case NONE, CHECK -> true;
+            case FENCE -> this != SPRING; // its lock has no token
+        };
+    }
+
+    String label(Protection protection) {
+        return protection == Protection.DEFAULT ? "Baton, Spring starter" : label;
     }
 
     Locks connect(Servers servers, DataSource database, Protection protection) {

@@ -38,18 +38,21 @@ final class LockBenchmark extends SpeedBenchmark<LockBenchmark.Contender, LockBe
     private static final long SETTLE_NANOS = 500_000_000;
 
     enum Contender implements Labeled {
-        FENCED("`@ClusterLock` with the fence", "baton.fence.enabled=true"),
-        UNFENCED("`@ClusterLock` without the fence", "baton.fence.enabled=false"),
+        DEFAULT("`@ClusterLock`, default fence"),
+        TABLE("`@ClusterLock`, table fence", "baton.fence.enabled=true"),
+        NO_FENCE("`@ClusterLock`, no fence", "baton.fence.enabled=false"),
         SPRING("Spring Integration's JDBC lock", "baton.enabled=false"),
         REDISSON("Redisson, Redis in memory", "baton.enabled=false"),
         ROW_LOCK("`SELECT FOR UPDATE`", "baton.enabled=false");
 
         private final String label;
-        private final String property;
 
-        Contender(String label, String property) {
+        @SuppressWarnings("ImmutableEnumChecker") // List.of is unmodifiable
+        private final List<String> properties;
+
+        Contender(String label, String... properties) {
             this.label = label;
-            this.property = property;
+            this.properties = List.of(properties);
         }
 
         @Override
@@ -105,7 +108,7 @@ final class LockBenchmark extends SpeedBenchmark<LockBenchmark.Contender, LockBe
 
     @Override
     double measure(Instances instances, Contender contender, Load load) throws Exception {
-        var contexts = instances.of(Application.class, contender.property);
+        var contexts = instances.of(Application.class, contender.properties.toArray(String[]::new));
         List<IntConsumer> deposits =
                 contexts.stream().map(context -> deposit(contender, context)).toList();
         JdbcTemplate sql = contexts.get(0).getBean(JdbcTemplate.class);
@@ -158,7 +161,7 @@ final class LockBenchmark extends SpeedBenchmark<LockBenchmark.Contender, LockBe
     private static IntConsumer deposit(Contender contender, ApplicationContext context) {
         Accounts accounts = context.getBean(Accounts.class);
         return switch (contender) {
-            case FENCED, UNFENCED -> accounts::depositWithClusterLock;
+            case DEFAULT, TABLE, NO_FENCE -> accounts::depositWithClusterLock;
             case SPRING -> depositWith(context.getBean(JdbcLockRegistry.class)::obtain, accounts);
             case REDISSON -> depositWith(context.getBean(RedissonClient.class)::getLock, accounts);
             case ROW_LOCK -> accounts::depositWithRowLock;

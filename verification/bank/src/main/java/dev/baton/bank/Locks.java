@@ -24,6 +24,11 @@ interface Locks {
         /** Stores the fencing token in the transaction, and returns false if a later holder has stored its own. */
         boolean fence(Connection transaction) throws SQLException;
 
+        /** Returns false if the fenced transaction must not commit. Only Baton's fence has this step. */
+        default boolean checkBeforeCommit(Connection transaction) throws SQLException {
+            return true;
+        }
+
         /** Releases the lock, unless it has been lost. */
         void unlock() throws Exception;
     }

@@ -8,13 +8,15 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 /**
- * A process that deposits 1 into random accounts until it is killed. The code is the same for all libraries.
+ * A process that deposits 1 into random accounts until it is killed. The code is the same for all libraries,
+ * except that {@link StarterTeller} runs the statements in Spring transactions.
  *
  * <p>It reads the balance in one transaction and writes it in another, with some work in between. That is the case for
  * a distributed lock: within one transaction, {@code SELECT FOR UPDATE} would do.
@@ -28,17 +30,25 @@ public final class Teller {
     /** The start of the line that a teller prints when a deposit has failed for another reason. */
     static final String FAILED = "failed: ";
 
-    private static final Duration WORK = Duration.ofMillis(10);
+    static final Duration WORK = Duration.ofMillis(10);
 
     private final DataSource database;
     private final Protection protection;
+
+    /** Makes one deposit, unless the account's lock is busy. */
+    interface Service {
+        void serve(int account) throws Exception;
+    }
 
     private Teller(DataSource database, Protection protection) {
         this.database = database;
         this.protection = protection;
     }
 
-    /** Takes the library, the protection, the three addresses, and a file that is to exist while a lock is held. */
+    /**
+     * Takes the library, the protection, the three addresses, a file that is to exist while a lock is held, and whether
+     * PostgreSQL aborts idle transactions.
+     */
     public static void main(String[] args) {
         Protection protection = Protection.valueOf(args[1]);
         Servers servers = new Servers(args[2], args[3], args[4]);
@@ -46,13 +56,22 @@ public final class Teller {
         var database = new HikariDataSource();
         database.setJdbcUrl(servers.postgres());
         database.setMaximumPoolSize(2);
-        // Otherwise, a teller that freezes inside a transaction would keep its rows locked, and nobody could take over.
-        database.setConnectionInitSql("set idle_in_transaction_session_timeout = " + Locks.TIMEOUT.toMillis());
-        Locks locks = Library.valueOf(args[0]).connect(servers, database, protection);
-        var teller = new Teller(database, protection);
+        if (Boolean.parseBoolean(args[6])) {
+            // Otherwise, a teller that freezes inside a transaction would keep its rows locked, and nobody could take
+            // over.
+            database.setConnectionInitSql("set idle_in_transaction_session_timeout = " + Locks.TIMEOUT.toMillis());
+        }
+        Service service;
+        if (protection == Protection.DEFAULT) {
+            service = new StarterTeller(servers, database, holding);
+        } else {
+            Locks locks = Library.valueOf(args[0]).connect(servers, database, protection);
+            var teller = new Teller(database, protection);
+            service = account -> teller.serve(locks, account, holding);
+        }
         while (true) {
             try {
-                teller.serve(locks, ThreadLocalRandom.current().nextInt(ACCOUNTS), holding);
+                service.serve(ThreadLocalRandom.current().nextInt(ACCOUNTS));
             } catch (Exception e) {
                 System.out.println(FAILED + e);
             }
@@ -83,10 +102,12 @@ public final class Teller {
             if (!begin(read, lock)) {
                 return false;
             }
-            ResultSet row = sql.executeQuery("select balance from account where id = " + account);
+            ResultSet row = sql.executeQuery(readBalance(account));
             row.next();
             balance = row.getLong(1) + 1;
-            read.commit();
+            if (!commit(read, lock)) {
+                return false;
+            }
         }
 
         TimeUnit.NANOSECONDS.sleep(WORK.toNanos());
@@ -96,17 +117,35 @@ public final class Teller {
             if (!begin(write, lock) || (protection == Protection.CHECK && !lock.isHeld())) {
                 return false;
             }
-            sql.executeUpdate("update account set balance = " + balance + " where id = " + account);
-            // The account's row is locked now, so the journal lists its deposits in the order of their commits.
-            sql.executeUpdate("insert into journal (teller, account, balance) values (%d, %d, %d)"
-                    .formatted(ProcessHandle.current().pid(), account, balance));
-            write.commit();
-            return true;
+            for (String statement : writeBalance(account, balance)) {
+                sql.executeUpdate(statement);
+            }
+            return commit(write, lock);
         }
+    }
+
+    static String readBalance(int account) {
+        return "select balance from account where id = " + account;
+    }
+
+    static List<String> writeBalance(int account, long balance) {
+        return List.of(
+                "update account set balance = " + balance + " where id = " + account,
+                // The account's row is locked now, so the journal lists its deposits in the order of their commits.
+                "insert into journal (teller, account, balance) values (%d, %d, %d)"
+                        .formatted(ProcessHandle.current().pid(), account, balance));
     }
 
     private boolean begin(Connection connection, Locks.Held lock) throws SQLException {
         connection.setAutoCommit(false);
         return protection != Protection.FENCE || lock.fence(connection);
+    }
+
+    private boolean commit(Connection connection, Locks.Held lock) throws SQLException {
+        if (protection == Protection.FENCE && !lock.checkBeforeCommit(connection)) {
+            return false;
+        }
+        connection.commit();
+        return true;
     }
 }

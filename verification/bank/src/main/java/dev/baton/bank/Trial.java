@@ -45,13 +45,22 @@ final class Trial {
 
     private final PrintStream commands = new PrintStream(shell.getOutputStream(), true, StandardCharsets.US_ASCII);
 
-    private Trial() throws IOException {}
+    private final boolean idleTimeout;
 
-    /** Runs a trial, and leaves the tellers' logs in the directory. */
-    static Result run(Library library, Protection protection, int freezes, Servers servers, Path directory)
+    private Trial(boolean idleTimeout) throws IOException {
+        this.idleTimeout = idleTimeout;
+    }
+
+    /**
+     * Runs a trial, and leaves the tellers' logs in the directory.
+     *
+     * @param idleTimeout whether PostgreSQL aborts the transaction of a frozen teller
+     */
+    static Result run(
+            Library library, Protection protection, int freezes, boolean idleTimeout, Servers servers, Path directory)
             throws Exception {
         var books = new Books(servers.postgres(), Teller.ACCOUNTS);
-        var trial = new Trial();
+        var trial = new Trial(idleTimeout);
         try {
             for (int i = 0; i < TELLERS; i++) {
                 trial.startTeller(
@@ -85,6 +94,7 @@ final class Trial {
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Teller.class.getName()));
         command.addAll(List.of(library.name(), protection.name()));
         command.addAll(List.of(servers.postgres(), servers.zooKeeper(), servers.redis(), holding.toString()));
+        command.add(Boolean.toString(idleTimeout));
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())

@@ -32,9 +32,18 @@ class BankCommandTest {
     }
 
     @Test
+    void withItsDefaultsTheStarterLosesNoDeposit() throws Exception {
+        assertThat(rows("--protections=DEFAULT", "--freezes=4"))
+                .singleElement()
+                .satisfies(row -> assertThat(row)
+                        .startsWith("| Baton, Spring starter | default | 16 |")
+                        .endsWith("| 0 | 0 |"));
+    }
+
+    @Test
     void measuresEveryLock() throws Exception {
         assertThat(rows(new LockBenchmark(), "--rounds=1", "--warmup=0", "--seconds=0.5"))
-                .hasSize(5)
+                .hasSize(6)
                 .allSatisfy(row -> assertThat(row).matches(rowOfRates(3)));
     }
 
