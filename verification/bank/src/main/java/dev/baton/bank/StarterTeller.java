@@ -1,13 +1,13 @@
 package dev.baton.bank;
 
 import dev.baton.recipes.LockLostException;
+import dev.baton.spring.annotation.LockNotAcquiredException;
 import dev.baton.spring.lock.LockTemplate;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ApplicationContext;
@@ -38,28 +38,28 @@ final class StarterTeller implements Teller.Service {
     }
 
     @Override
-    public void serve(int account) {
-        locks.tryRun("accounts", account, () -> {
-            try {
-                whileHolding(account);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted", e);
-            }
-        });
-    }
-
-    private void whileHolding(int account) throws IOException, InterruptedException {
-        Files.createFile(holding);
+    public void serve(int account) throws Exception {
+        var committed = new AtomicBoolean();
         try {
-            deposit(account);
-        } catch (LockLostException stale) {
-            // Caught inside the task, so that a lock that is lost after the commit does not count as a stopped deposit.
+            locks.callChecked("accounts", account, () -> {
+                Files.createFile(holding);
+                try {
+                    deposit(account);
+                    committed.set(true);
+                    return true;
+                } finally {
+                    Files.delete(holding);
+                }
+            });
+        } catch (LockNotAcquiredException e) {
+            if (!e.isBusy()) {
+                throw e;
+            }
+        } catch (LockLostException e) {
+            if (committed.get()) {
+                throw e; // the lock was lost after the commit, so nothing was stopped
+            }
             System.out.println(Teller.STOPPED);
-        } finally {
-            Files.delete(holding);
         }
     }
 
