@@ -65,8 +65,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -74,7 +74,7 @@
       <artifactId>jackson-databind</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For servers in containers. -->
+    <!-- For PostgreSQL, and for servers in containers. -->
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-testing-plain</artifactId>

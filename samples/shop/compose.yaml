@@ -13,24 +13,25 @@ services:
   zoo2: { <<: *member, ports: ["127.0.0.1:2182:2181"], environment: { <<: *settings, ZOO_MY_ID: "2" } }
   zoo3: { <<: *member, ports: ["127.0.0.1:2183:2181"], environment: { <<: *settings, ZOO_MY_ID: "3" } }
 
-  # H2 as a server, from the libraries of a service. Use your own database instead.
   database:
-    image: &java "${JAVA_IMAGE:-eclipse-temurin:17-jre}"
-    volumes: ["./inventory/target/inventory.jar:/app.jar:ro"]
-    command: >-
-      java -cp /app.jar -Dloader.main=org.h2.tools.Server org.springframework.boot.loader.launch.PropertiesLauncher
-      -tcp -tcpAllowOthers -ifNotExists -baseDir /tmp
+    image: postgres:17
+    environment: { POSTGRES_USER: shop, POSTGRES_PASSWORD: shop }
+    # The database creates the tables, because instances that start together would race to do so.
+    volumes:
+      - ./inventory/src/main/resources/schema.sql:/docker-entrypoint-initdb.d/inventory.sql:ro
+      - ./orders/src/main/resources/schema.sql:/docker-entrypoint-initdb.d/orders.sql:ro
+    healthcheck: { test: pg_isready --host 127.0.0.1 --username shop, interval: 1s, retries: 60 }
 
   inventory-1: &inventory
-    image: *java
+    image: &java "${JAVA_IMAGE:-eclipse-temurin:17-jre}"
     volumes: ["./inventory/target/inventory.jar:/app.jar:ro"]
     command: java -jar /app.jar
-    depends_on: [database]
+    depends_on: { database: { condition: service_healthy } }
     ports: ["127.0.0.1:8081:8080"]
     environment: &inventory-settings
       BATON_CONNECT_STRING: zoo1:2181,zoo2:2181,zoo3:2181
       BATON_DISCOVERY_INSTANCE_ID: inventory-1
-      SPRING_DATASOURCE_URL: jdbc:h2:tcp://database/./inventory
+      SPRING_DATASOURCE_URL: jdbc:postgresql://database/shop?user=shop&password=shop
   inventory-2:
     <<: *inventory
     ports: ["127.0.0.1:8082:8080"]
@@ -40,12 +41,12 @@ services:
     image: *java
     volumes: ["./orders/target/orders.jar:/app.jar:ro"]
     command: java -jar /app.jar
-    depends_on: [database]
+    depends_on: { database: { condition: service_healthy } }
     ports: ["127.0.0.1:8083:8080"]
     environment: &orders-settings
       BATON_CONNECT_STRING: zoo1:2181,zoo2:2181,zoo3:2181
       BATON_DISCOVERY_INSTANCE_ID: orders-1
-      SPRING_DATASOURCE_URL: jdbc:h2:tcp://database/./orders
+      SPRING_DATASOURCE_URL: jdbc:postgresql://database/shop?user=shop&password=shop
   orders-2:
     <<: *orders
     ports: ["127.0.0.1:8084:8080"]

@@ -5,18 +5,11 @@ spring:
     import: "optional:baton:" # reads /config/inventory, and watches it for changes
   datasource:
     url: jdbc:h2:mem:inventory # for tests; compose.yaml sets the address of the shared database
-    username: sa
-  sql:
-    init:
-      mode: always
 baton:
   connect-string: localhost:2181,localhost:2182,localhost:2183
   session-timeout: 6s # a killed instance keeps its locks and its leadership for this long
   discovery:
     enabled: true
-  fence:
-    enabled: true # the database rejects an instance that has lost its lock or leadership
-    initialize-schema: always
 management:
   endpoints:
     web:

@@ -5,12 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
-import dev.baton.server.PortReservation;
 import dev.baton.testing.EmbeddedEnsemble;
+import dev.baton.testing.harness.DatabaseServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -28,20 +29,18 @@ final class Shop implements AutoCloseable {
     private static final List<String> INSTANCES = List.of("inventory-1", "inventory-2", "orders-1", "orders-2");
     private static final String CONFIGURATION = "/config/inventory/";
 
-    private final EmbeddedEnsemble servers = EmbeddedEnsemble.start(3);
-    private final PortReservation reservation = PortReservation.open();
-    private final int databasePort = reservation.port();
-    private final JavaProcess database;
+    private final DatabaseServer database;
+    private final EmbeddedEnsemble servers;
     private final Map<String, Instance> instances = new LinkedHashMap<>();
 
-    private Shop(Path folder, Path copy, Map<String, String> environment) throws IOException {
+    private Shop(Path folder, Path copy, Map<String, String> environment) throws IOException, InterruptedException {
+        // PostgreSQL may run as another user, who has to reach its directory.
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
+        database = DatabaseServer.startPostgres(Files.createDirectory(folder.resolve("database")));
+        servers = EmbeddedEnsemble.start(3);
         String compose = Files.readString(copy.resolve("compose.yaml"))
                 .replace("zoo1:2181,zoo2:2181,zoo3:2181", servers.connectString())
-                .replace("//database/", "//127.0.0.1:" + databasePort + "/")
-                .replace("-tcp ", "-tcp -tcpPort " + databasePort + " ")
-                .replace("-baseDir /tmp", "-baseDir " + folder);
-        ComposeService ofDatabase = ComposeService.read(compose, copy, "database");
-        database = JavaProcess.start(folder.resolve("database.log"), Map.of(), ofDatabase.arguments());
+                .replaceAll("jdbc:postgresql://database/.*", database.url());
         for (String name : INSTANCES) {
             instances.put(
                     name,
@@ -61,14 +60,13 @@ final class Shop implements AutoCloseable {
         build(folder, copy, mavenOptions);
         Shop shop = new Shop(folder, copy, environment);
         try {
-            await("the database").atMost(Instance.PATIENCE).ignoreExceptions().until(() -> {
-                shop.connect("inventory").close();
-                return true;
-            });
+            for (String service : List.of("inventory", "orders")) {
+                shop.update(Files.readString(copy.resolve(service + "/src/main/resources/schema.sql")));
+            }
             shop.instances.values().forEach(Instance::start);
             shop.instances.values().forEach(Instance::awaitReady);
             return shop;
-        } catch (RuntimeException e) {
+        } catch (SQLException | RuntimeException e) {
             String logs = shop.logs();
             shop.close();
             throw new IllegalStateException("the shop does not start:\n" + logs, e);
@@ -149,8 +147,8 @@ final class Shop implements AutoCloseable {
     }
 
     /** Runs a single-column query and returns its rows. */
-    <T> List<T> query(String schema, Class<T> type, String sql) throws SQLException {
-        try (Connection connection = connect(schema);
+    <T> List<T> query(Class<T> type, String sql) throws SQLException {
+        try (Connection connection = connect();
                 ResultSet rows = connection.createStatement().executeQuery(sql)) {
             List<T> values = new ArrayList<>();
             while (rows.next()) {
@@ -160,14 +158,14 @@ final class Shop implements AutoCloseable {
         }
     }
 
-    void update(String schema, String sql) throws SQLException {
-        try (Connection connection = connect(schema)) {
+    void update(String sql) throws SQLException {
+        try (Connection connection = connect()) {
             connection.createStatement().executeUpdate(sql);
         }
     }
 
-    Connection connect(String schema) throws SQLException {
-        return DriverManager.getConnection("jdbc:h2:tcp://127.0.0.1:" + databasePort + "/./" + schema, "sa", "");
+    Connection connect() throws SQLException {
+        return DriverManager.getConnection(database.url());
     }
 
     /** Returns the output of all processes. */
@@ -184,7 +182,6 @@ final class Shop implements AutoCloseable {
     public void close() {
         instances.values().forEach(Instance::close);
         database.close();
-        reservation.close();
         servers.close();
     }
 }

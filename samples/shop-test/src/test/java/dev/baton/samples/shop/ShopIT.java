@@ -99,12 +99,10 @@ class ShopIT {
 
         await("all shipped")
                 .atMost(Instance.PATIENCE)
-                .until(() -> shop.query("orders", String.class, "select id from orders where shipment is null")
+                .until(() -> shop.query(String.class, "select id from orders where shipment is null")
                         .isEmpty());
-        assertThat(shop.query("orders", String.class, "select id from orders"))
-                .containsExactlyInAnyOrderElementsOf(accepted);
-        assertThat(shop.query("orders", Long.class, "select sum(orders) from shipments"))
-                .containsExactly((long) accepted.size());
+        assertThat(shop.query(String.class, "select id from orders")).containsExactlyInAnyOrderElementsOf(accepted);
+        assertThat(shop.query(Long.class, "select sum(orders) from shipments")).containsExactly((long) accepted.size());
         noJobRanWithAnOldToken(leader);
     }
 
@@ -118,12 +116,12 @@ class ShopIT {
      * they give the order of the runs.
      */
     private static void noJobRanWithAnOldToken(Instance lastLeader) throws Exception {
-        assertThat(shop.query("orders", Long.class, "select token from shipments order by number"))
+        assertThat(shop.query(Long.class, "select token from shipments order by number"))
                 .isSorted();
-        assertThat(shop.query("orders", Long.class, "select count(distinct instance) from shipments group by token"))
+        assertThat(shop.query(Long.class, "select count(distinct instance) from shipments group by token"))
                 .hasSizeGreaterThan(2)
                 .containsOnly(1L);
-        assertThat(shop.query("orders", String.class, "select instance from shipments order by number desc limit 1"))
+        assertThat(shop.query(String.class, "select instance from shipments order by number desc limit 1"))
                 .containsExactly(lastLeader.toString());
     }
 
@@ -145,7 +143,7 @@ class ShopIT {
         try (BatonClient client = BatonClient.connect(shop.servers().connectString());
                 WorkQueue<String> queue = WorkQueue.on(client, "/queues/orders", DataCodec.utf8())) {
             await("an empty queue").atMost(Instance.PATIENCE).until(() -> queue.size() == 0);
-            shop.update("orders", "insert into orders(id, item, quantity) values ('large', 'tea', 1500)");
+            shop.update("insert into orders(id, item, quantity) values ('large', 'tea', 1500)");
             String large = queue.put("{\"id\": \"large\", \"item\": \"tea\", \"quantity\": 1500}");
             await("the large order")
                     .atMost(Instance.PATIENCE)
@@ -160,9 +158,9 @@ class ShopIT {
             String poison = queue.put("{\"id\": \"unknown\", \"item\": \"tea\", \"quantity\": 1}");
 
             await("an outcome for both").atMost(Instance.PATIENCE).until(() -> queue.size() == 0);
-            assertThat(shop.query("orders", Integer.class, "select attempt from orders where id = 'large'"))
+            assertThat(shop.query(Integer.class, "select attempt from orders where id = 'large'"))
                     .containsExactly(2);
-            assertThat(shop.query("orders", String.class, "select id from orders where attempt is null"))
+            assertThat(shop.query(String.class, "select id from orders where attempt is null"))
                     .isEmpty();
             assertThat(queue.deadLetters()).singleElement().satisfies(letter -> {
                 assertThat(letter.id()).isEqualTo(poison);
@@ -187,7 +185,7 @@ class ShopIT {
     }
 
     @Test
-    void theDatabaseRefusesALateWriter() throws Exception {
+    void theLateWriterIsRefused() throws Exception {
         int before = stock("coffee");
         shop.configure("inventory.picking-time", "3s");
         CompletableFuture<Answer> late = inventory1.post("/stock/coffee/take?quantity=7");
@@ -208,7 +206,7 @@ class ShopIT {
         }
         Answer refused = late.get(90, TimeUnit.SECONDS);
         assertThat(refused.status()).as("%s", refused).isEqualTo(503);
-        assertThat(refused.body()).contains("is stale: the table baton_fence has the newer token");
+        assertThat(refused.body()).contains("can no longer prove that it is the holder");
         assertThat(stock("coffee")).isEqualTo(before - 1);
         shop.configure("inventory.picking-time", "0s");
     }
@@ -228,7 +226,7 @@ class ShopIT {
     }
 
     private static int stock(String item) throws Exception {
-        return shop.query("inventory", Integer.class, "select quantity from stock where item = '" + item + "'")
+        return shop.query(Integer.class, "select quantity from stock where item = '" + item + "'")
                 .get(0);
     }
 }

@@ -27,9 +27,9 @@ class ShopJobIT {
     void theOtherInstanceFinishesTheRun(@TempDir Path folder) throws Exception {
         try (Shop shop = Shop.start(folder, Map.of(), "-Dmaven.test.skip");
                 BatonClient client = BatonClient.connect(shop.servers().connectString());
-                Connection blocker = shop.connect("orders")) {
+                Connection blocker = shop.connect()) {
             JobInspector jobs = JobInspector.on(client);
-            shop.update("orders", "insert into orders (id, item, quantity) values ('1', 'tea', 2)");
+            shop.update("insert into orders (id, item, quantity) values ('1', 'tea', 2)");
             await("the first report").atMost(Instance.PATIENCE).until(() -> sales(shop), List.of(2)::equals);
             await("its end")
                     .atMost(Instance.PATIENCE)
@@ -38,7 +38,7 @@ class ShopJobIT {
             // Lock the report's row, so that the next run cannot finish before its instance is killed.
             blocker.setAutoCommit(false);
             blocker.createStatement().executeUpdate("update sales set quantity = 0");
-            shop.update("orders", "insert into orders (id, item, quantity) values ('2', 'tea', 3)");
+            shop.update("insert into orders (id, item, quantity) values ('2', 'tea', 3)");
             JobRun killed = await("a run")
                     .atMost(Instance.PATIENCE)
                     .until(() -> jobs.job(JOB).status().running(), Optional::isPresent)
@@ -59,6 +59,6 @@ class ShopJobIT {
     }
 
     private static List<Integer> sales(Shop shop) throws Exception {
-        return shop.query("orders", Integer.class, "select quantity from sales");
+        return shop.query(Integer.class, "select quantity from sales");
     }
 }

@@ -18,26 +18,22 @@ import org.junit.jupiter.api.io.TempDir;
 /** Kills the whole ensemble in the middle of an order's transaction. */
 @Timeout(900)
 class ShopOutageIT {
-    private static final Map<String, String> ENVIRONMENT =
-            Map.of("SPRING_DATASOURCE_HIKARI_CONNECTIONINITSQL", "SET LOCK_TIMEOUT 120000");
-
     @Test
     void theOrderIsConfirmedAndShipsAfterwards(@TempDir Path folder) throws Exception {
-        try (Shop shop = Shop.start(folder, ENVIRONMENT, "-Dmaven.test.skip")) {
+        try (Shop shop = Shop.start(folder, Map.of(), "-Dmaven.test.skip")) {
             Instance producer = shop.instance("orders-1");
             CompletableFuture<Answer> order;
             // An uncommitted row with the same unique key holds up the order's insert.
-            shop.update("orders", "create unique index hold_up on orders (quantity)");
-            try (Connection blocker = shop.connect("orders")) {
+            shop.update("create unique index hold_up on orders (quantity)");
+            try (Connection blocker = shop.connect()) {
                 blocker.setAutoCommit(false);
                 blocker.createStatement().execute("insert into orders(id, item, quantity) values ('x', 'tea', 7)");
                 order = producer.post("/orders?item=tea&quantity=7");
-                String inserts = "select session_id from information_schema.sessions"
-                        + " where executing_statement like 'insert into orders%'";
+                String inserts = "select pid from pg_stat_activity"
+                        + " where wait_event_type = 'Lock' and query like 'insert into orders%'";
                 await("the order's transaction")
                         .atMost(Instance.PATIENCE)
-                        .until(() ->
-                                !shop.query("orders", Integer.class, inserts).isEmpty());
+                        .until(() -> !shop.query(Integer.class, inserts).isEmpty());
                 shop.servers().members().forEach(TestMember::kill);
                 blocker.rollback();
             }
@@ -50,8 +46,7 @@ class ShopOutageIT {
             await("the shipment")
                     .atMost(Instance.PATIENCE)
                     .until(
-                            () -> shop.query(
-                                    "orders", String.class, "select id from orders where shipment is not null"),
+                            () -> shop.query(String.class, "select id from orders where shipment is not null"),
                             List.of(confirmed.body())::equals);
         }
     }

@@ -21,7 +21,7 @@ class ShopRestartsIT {
     @Test
     void theShopDoesNotNoticeRestarts(@TempDir Path folder) throws Exception {
         try (Shop shop = Shop.start(folder, ENVIRONMENT, "-Dmaven.test.skip")) {
-            int stockBefore = sum(shop, "inventory", "stock");
+            int stockBefore = sum(shop, "stock");
             Customers first = new Customers(shop.instance("orders-1"));
             Customers second = new Customers(shop.instance("orders-2"));
             try (first;
@@ -42,20 +42,20 @@ class ShopRestartsIT {
             int orders = first.orders().size() + second.orders().size();
 
             // @ClusterLock and the fence
-            assertThat(sum(shop, "inventory", "stock")).isEqualTo(stockBefore - orders);
+            assertThat(sum(shop, "stock")).isEqualTo(stockBefore - orders);
             // @QueueListener
             await("all shipped")
                     .atMost(Instance.PATIENCE)
-                    .until(() -> shop.query("orders", String.class, "select id from orders where shipment is null")
+                    .until(() -> shop.query(String.class, "select id from orders where shipment is null")
                             .isEmpty());
-            assertThat(shop.query("orders", Integer.class, "select attempt from orders"))
+            assertThat(shop.query(Integer.class, "select attempt from orders"))
                     .hasSize(orders)
                     .containsOnly(1);
             // @LeaderOnly
-            assertThat(shop.query("orders", Long.class, "select distinct token from shipments"))
+            assertThat(shop.query(Long.class, "select distinct token from shipments"))
                     .hasSize(1);
             // @ClusterScheduled
-            await("the sales report").atMost(Instance.PATIENCE).until(() -> sum(shop, "orders", "sales") == orders);
+            await("the sales report").atMost(Instance.PATIENCE).until(() -> sum(shop, "sales") == orders);
             // Jobs, listeners and scheduled methods have no caller, so their failures appear only in the log.
             assertThat(shop.logs())
                     .doesNotContain(
@@ -63,8 +63,8 @@ class ShopRestartsIT {
         }
     }
 
-    private static int sum(Shop shop, String schema, String table) throws SQLException {
-        List<Integer> quantities = shop.query(schema, Integer.class, "select quantity from " + table);
+    private static int sum(Shop shop, String table) throws SQLException {
+        List<Integer> quantities = shop.query(Integer.class, "select quantity from " + table);
         return quantities.stream().mapToInt(Integer::intValue).sum();
     }
 }

@@ -39,7 +39,7 @@ class Stock {
         // Slow work stays outside the transaction, where a pause would also block the next holder of the lock.
         Thread.sleep(properties.getPickingTime().toMillis());
 
-        // With baton.fence.enabled, the database rejects this transaction if another instance has taken over meanwhile.
+        // Baton fences this transaction: it fails if the lock has been lost, or ends before the next holder reads.
         transactions.executeWithoutResult(status -> {
             int available = quantityOf(item);
             if (available < quantity) {

@@ -2,11 +2,14 @@ package com.example.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.FencedLease;
+import dev.baton.recipes.LockLostException;
 import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.testing.BatonTest;
+import dev.baton.testing.TestEnsemble;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.Callable;
@@ -65,19 +68,19 @@ class StockTest {
     }
 
     @Test
-    void theDatabaseRefusesAStaleWriter() {
+    void aFormerHolderCannotWrite(TestEnsemble servers) {
         WHILE_PICKING.set(() -> {
-            String holder = ((LockHandle) CurrentLease.get()).participantPath();
-            CompletableFuture.runAsync(() -> takeOverAndSell(holder)).join();
+            FencedLease lock = CurrentLease.get();
+            servers.expireSession(client);
+            await().until(() -> !lock.isHeld());
+            CompletableFuture.runAsync(this::sellAsTheNextHolder).join();
         });
-        assertThatThrownBy(() -> stock.take("coffee", 7)).hasMessageContaining("is stale");
+        assertThatThrownBy(() -> stock.take("coffee", 7)).isInstanceOf(LockLostException.class);
         assertThat(quantityOf("coffee")).isEqualTo(999);
     }
 
-    /** Deletes the znode of the lock's holder, as the expiry of its session would, and sells under a newer lock. */
-    private void takeOverAndSell(String holder) {
+    private void sellAsTheNextHolder() {
         try {
-            client.delete(holder);
             stock.take("coffee", 1);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);

@@ -20,7 +20,11 @@ class SalesReport {
     @ClusterScheduled(name = "sales-report", fixedDelayString = "5s", maxAttempts = "3", timeout = "1m")
     @Transactional
     void update() {
-        database.sql("merge into sales key (item) select item, sum(quantity) from orders group by item")
-                .update();
+        database.sql("""
+                merge into sales
+                using (select item, sum(quantity) as total from orders group by item) as sold on sales.item = sold.item
+                when matched then update set quantity = sold.total
+                when not matched then insert (item, quantity) values (sold.item, sold.total)
+                """).update();
     }
 }
