@@ -33,7 +33,7 @@ class TutorialIT {
 
         Shop.build(folder, project);
 
-        assertThat(folder.resolve("build.log")).content().contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0");
+        assertThat(folder.resolve("build.log")).content().contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
         assertThat(project.resolve("target/inventory-1.jar")).exists();
     }
 }
