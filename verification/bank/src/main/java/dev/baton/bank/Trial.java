@@ -159,7 +159,8 @@ final class Trial {
     private void requireAlive() throws IOException {
         for (TellerProcess teller : tellers) {
             if (!teller.process.isAlive()) {
-                throw new IllegalStateException("a teller has exited:\n" + Files.readString(teller.log));
+                throw new IllegalStateException("a teller has exited with status " + teller.process.exitValue() + ":\n"
+                        + Files.readString(teller.log));
             }
         }
     }
