@@ -2,6 +2,7 @@
 from svg import BAD, GOOD, MUTED, PLAIN, box, line, picture, text
 
 COLUMNS, CELL_WIDTH, ROW_HEIGHT = (190, 410, 630), 210, 44
+STARTER, MUTEX = "Baton, Spring starter", "Baton, bare Mutex"
 
 
 def table(page, head):
@@ -31,12 +32,16 @@ def draw(frozen_page, benchmarks_page):
     restarts = [row for row in table(benchmarks_page, "| Library | Server | Events |") if row["Server"] == "Apache"]
 
     def lost(library, protection):
+        if library == STARTER:
+            # One run measures the starter, whose defaults include both protections.
+            count = bank[library, "default"]["Lost deposits"]
+            return outcome(count, f"{count} lost") if protection == "none" else ("on by default", PLAIN)
         row = bank.get((library, protection))
         if not row:
             return "no fencing token", PLAIN
         count = row["Lost deposits"]
         if protection == "fence":
-            return outcome(count, f"{count} lost, " + ("built in" if library == "Baton" else "written by hand"))
+            return outcome(count, f"{count} lost, " + ("built in" if library == MUTEX else "written by hand"))
         # Only a fence rules losses out.
         return ("0 lost in this run", PLAIN) if count == "0" else (f"{count} lost", BAD)
 
@@ -45,8 +50,9 @@ def draw(frozen_page, benchmarks_page):
 
     libraries = list(dict.fromkeys(library for library, _ in bank))
     top, y = grid(0, "Lock holders freeze: lost updates in PostgreSQL",
-                  f"{bank['Baton', 'none']['Freezes']} freezes in each cell, and {bank['Baton', 'fence']['Freezes']} with Baton's fence",
-                  ("lock alone", "check before the write", "fence in the database"),
+                  f"{bank[MUTEX, 'none']['Freezes']} freezes in each run, but {bank[STARTER, 'default']['Freezes']} with Baton's starter "
+                  f"and {bank[MUTEX, 'fence']['Freezes']} with the fence of its Mutex",
+                  ("lock with nothing added", "check before the write", "fence in the database"),
                   [(library, [lost(library, protection) for protection in ("none", "check", "fence")]) for library in libraries])
     bottom, height = grid(y, "Servers restart: what the application notices",
                           f"{restarts[0]['Events']} restarts and leader kills of three Apache ZooKeeper servers. "
@@ -54,8 +60,12 @@ def draw(frozen_page, benchmarks_page):
                           ("failed calls and job runs", "wrong or missing effects", "leadership changes"),
                           [(row["Library"], [outcome(count, count) for count in (row["Errors"], effects(row), row["Leadership changes"])])
                            for row in restarts])
-    alone = ", ".join(f"{library} {bank[library, 'none']['Lost deposits']}" for library in libraries)
-    fenced = ", ".join(f"{library} {row['Lost deposits']}" for (library, protection), row in bank.items() if protection == "fence")
+
+    def losses(*protections):
+        return ", ".join(f"""{library.replace(", ", "'s ")} {row['Lost deposits']}"""
+                         for (library, protection), row in bank.items() if protection in protections)
+
     restarted = "; ".join(f"{row['Library']}: {effects(row)}" for row in restarts)
-    title = f"Updates lost to frozen holders with a lock alone: {alone}. With a fence: {fenced}. Wrong or missing effects during server restarts, with {restarted}."
+    title = (f"Updates lost to frozen holders with nothing added to the lock: {losses('default', 'none')}. With a fence added: {losses('fence')}. "
+             f"Wrong or missing effects during server restarts, with {restarted}.")
     return picture(title, height, top + [line(f"M20 {y}H840")] + bottom)
