@@ -64,8 +64,8 @@ final class StarterTeller implements Teller.Service {
     }
 
     private void deposit(int account) throws InterruptedException {
-        long balance = Objects.requireNonNull(
-                transactions.execute(read -> sql.queryForObject(Teller.readBalance(account), Long.class)));
+        long balance = transactions.execute(
+                read -> Objects.requireNonNull(sql.queryForObject(Teller.readBalance(account), Long.class)));
 
         TimeUnit.NANOSECONDS.sleep(Teller.WORK.toNanos());
 
