@@ -211,6 +211,18 @@ abstract class DefaultFenceSuite extends FenceSuite {
         assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
     }
 
+    /** A caller that saw a failure would repeat the work. */
+    @Test
+    void aTaskThatLosesItsLockAfterTheCommitSucceeds() {
+        first.context().getBean(LockTemplate.class).run("stock", () -> {
+            first.transactions("jdbc").execute(status -> sellOne());
+            LockHandle lock = (LockHandle) CurrentLease.get();
+            expire(first, lock);
+            lock.lost().join();
+        });
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK - 1);
+    }
+
     // Whom the default must not hurt
 
     private ApplicationContextRunner application(Supplier<PlatformTransactionManager> manager, Class<?>... beans) {
