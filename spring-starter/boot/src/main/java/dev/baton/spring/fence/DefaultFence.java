@@ -19,9 +19,8 @@ import org.springframework.util.function.SingletonSupplier;
 
 /** Applies the {@link AdvisoryFence} to the transactions of one manager. Thread-safe. */
 final class DefaultFence extends ManagerFence {
-    /** The URLs of H2, HSQLDB, Derby, SQLite and DuckDB, unless they name a server. */
-    private static final Pattern EMBEDDED =
-            Pattern.compile("jdbc:(h2:(?!tcp:|ssl:)|hsqldb:(?!hsql|http)|derby:(?!//)|sqlite:|duckdb:)");
+    /** The URLs of HSQLDB, Derby, SQLite and DuckDB, unless they name a server. */
+    private static final Pattern EMBEDDED = Pattern.compile("jdbc:(hsqldb:(?!hsql|http)|derby:(?!//)|sqlite:|duckdb:)");
 
     private static final Set<String> WITH_SESSION_LOCKS = Set.of("MySQL", "MariaDB");
 
@@ -129,7 +128,12 @@ final class DefaultFence extends ManagerFence {
                     + " Baton can release the database's lock. Hibernate keeps it unless"
                     + " hibernate.connection.handling_mode is set");
         }
-        return !EMBEDDED.matcher(String.valueOf(database.getURL())).lookingAt();
+        String url = String.valueOf(database.getURL());
+        if (url.startsWith("jdbc:h2:")) {
+            // The URL does not tell: with AUTO_SERVER, a second process that opens the file is a client of the first.
+            return !"0".equals(connection.getClientInfo("numServers"));
+        }
+        return !EMBEDDED.matcher(url).lookingAt();
     }
 
     private void refuseIfRequired(SQLFeatureNotSupportedException problem) {

@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.h2.tools.Server;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -143,9 +144,16 @@ class DefaultFencesTest {
     }
 
     @Test
-    void anH2ServerIsNotEmbedded() {
-        with(posingAs("H2", "jdbc:h2:tcp://shop/shop", inMemory), Locked.class)
-                .run(context -> assertThat(context).getFailure().hasMessageContaining("H2 has no advisory locks"));
+    void anH2DatabaseOfAnotherProcessIsNotEmbedded() throws SQLException {
+        Server owner = Server.createTcpServer("-tcpPort", "0", "-ifNotExists").start();
+        try {
+            DataSource remote = new DriverManagerDataSource("jdbc:h2:tcp://localhost:" + owner.getPort() + "/mem:shop");
+            // This is how a second process sees a file with AUTO_SERVER=TRUE.
+            with(posingAs("H2", "jdbc:h2:file:./shop", remote), Locked.class)
+                    .run(context -> assertThat(context).getFailure().hasMessageContaining("H2 has no advisory locks"));
+        } finally {
+            owner.stop();
+        }
     }
 
     @Test
