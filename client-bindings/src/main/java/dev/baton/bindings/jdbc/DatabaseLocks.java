@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -126,6 +127,11 @@ abstract sealed class DatabaseLocks permits PostgresLocks, MySqlLocks {
             Outcome outcome = row.getBoolean(1) ? Outcome.GRANTED : row.wasNull() ? Outcome.ELSEWHERE : Outcome.BLOCKED;
             return new Reply(outcome, new DatabaseClock.Reading(sent, row.getLong(2), nowMillis()), row.getLong(3));
         });
+    }
+
+    /** Repeats a call with one parameter for each argument. */
+    static String each(List<?> arguments, String call, String separator) {
+        return String.join(separator, Collections.nCopies(arguments.size(), call));
     }
 
     private static long nowMillis() {

@@ -5,7 +5,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -58,10 +57,6 @@ final class MySqlLocks extends DatabaseLocks {
         Stream<String> slots =
                 keys.stream().flatMap(key -> IntStream.range(0, SLOTS).mapToObj(slot -> name(key, slot)));
         return Stream.concat(gates(keys).stream(), slots).toList();
-    }
-
-    private static String each(List<String> names, String call, String separator) {
-        return String.join(separator, Collections.nCopies(names.size(), call));
     }
 
     private Reply attemptAt(String locking, List<String> names) throws SQLException {

@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Savepoint;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -14,10 +15,6 @@ import java.util.List;
  */
 final class PostgresLocks extends DatabaseLocks {
     private static final Dialect DIALECT = new PostgresDialect();
-    private static final String EACH_KEY = " FROM unnest(CAST(? AS bigint[])) AS k";
-    private static final String TRY_PASS = attemptAt("(SELECT bool_and(pg_try_advisory_xact_lock(k))" + EACH_KEY + ")");
-    private static final String TRY_SHARE =
-            attemptAt("(SELECT bool_and(pg_try_advisory_xact_lock_shared(k))" + EACH_KEY + ")");
     private static final String GRANTED = " FROM pg_locks l JOIN pg_stat_activity a ON a.pid = l.pid"
             + " WHERE l.locktype = 'advisory' AND l.granted AND l.objsubid = 1";
     private static final String KEY = "(CAST(l.classid AS bigint) << 32) + CAST(l.objid AS bigint)";
@@ -26,9 +23,13 @@ final class PostgresLocks extends DatabaseLocks {
         super(connection, database);
     }
 
-    private static String attemptAt(String locking) {
-        return "SELECT CASE WHEN " + DIALECT.serverExpression() + " = ? THEN " + locking + " END,"
-                + " CAST(EXTRACT(EPOCH FROM clock_timestamp()) * 1000 AS bigint), pg_backend_pid()";
+    /** Has a parameter for each key. With an array, the server would plan the statement anew each time. */
+    private Reply attemptAt(String locking, List<Long> keys) throws SQLException {
+        String sql = "SELECT CASE WHEN " + DIALECT.serverExpression() + " = ? THEN " + locking + " END,"
+                + " CAST(date_part('epoch', clock_timestamp()) * 1000 AS bigint), pg_backend_pid()";
+        List<Object> parameters = new ArrayList<>(List.of(database.server()));
+        parameters.addAll(keys);
+        return attempt(sql, parameters);
     }
 
     @Override
@@ -39,21 +40,21 @@ final class PostgresLocks extends DatabaseLocks {
     @Override
     Reply probe(long key) throws SQLException {
         // Some compatible databases have these functions, but lock nothing.
-        String sql = attemptAt("pg_try_advisory_xact_lock(?) AND pg_try_advisory_xact_lock_shared(?)"
-                + " AND EXISTS (SELECT 1 FROM pg_locks l WHERE l.locktype = 'advisory' AND " + KEY + " = ?)");
-        return apart(() -> attempt(sql, List.of(database.server(), key, key, key)));
+        String locking = "pg_try_advisory_xact_lock(?) AND pg_try_advisory_xact_lock_shared(?)"
+                + " AND EXISTS (SELECT 1 FROM pg_locks l WHERE l.locktype = 'advisory' AND " + KEY + " = ?)";
+        return apart(() -> attemptAt(locking, List.of(key, key, key)));
     }
 
     @Override
     Reply tryPass(List<Long> keys) throws SQLException {
-        return attempt(TRY_PASS, List.of(database.server(), array(keys)));
+        return attemptAt(each(keys, "pg_try_advisory_xact_lock(?)", " AND "), keys);
     }
 
     @Override
     void awaitPass(List<Long> keys) throws SQLException {
         // The server ends the wait. A waiter holds up everyone who comes later, so it must not outlive its client.
-        String sql = "SELECT set_config('lock_timeout', '1s', true), (SELECT count(pg_advisory_xact_lock(k))" + EACH_KEY
-                + ")";
+        String sql = "SELECT set_config('lock_timeout', '1s', true),"
+                + " (SELECT count(pg_advisory_xact_lock(k)) FROM unnest(CAST(? AS bigint[])) AS k)";
         try {
             apart(() -> queryOne(sql, List.of(array(keys)), row -> row.getLong(2)));
         } catch (SQLException e) {
@@ -78,7 +79,7 @@ final class PostgresLocks extends DatabaseLocks {
 
     @Override
     Reply tryShare(List<Lock> locks) throws SQLException {
-        return attempt(TRY_SHARE, List.of(database.server(), array(keysOf(locks))));
+        return attemptAt(each(locks, "pg_try_advisory_xact_lock_shared(?)", " AND "), keysOf(locks));
     }
 
     @Override

@@ -32,6 +32,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -550,6 +551,15 @@ abstract class AdvisoryFenceSuite {
 
         begin(patient, connect(), lease).commit(); // the pass has left no exclusive lock
         open.commit();
+    }
+
+    @Test
+    void aThousandKeysFitIntoOneCall() throws SQLException {
+        Lease[] leases =
+                IntStream.range(0, 1_000).mapToObj(i -> new Lease(path + i)).toArray(Lease[]::new);
+        begin(patient, connect(), new Lease(path + 999));
+        leases[999] = new Lease(path + 999);
+        begin(impatient, connect(), leases).commit();
     }
 
     @Test

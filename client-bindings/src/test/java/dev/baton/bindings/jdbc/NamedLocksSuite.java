@@ -8,7 +8,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Adds what follows from the locks of MySQL and MariaDB being exclusive and server-wide. */
@@ -105,15 +104,6 @@ abstract class NamedLocksSuite extends AdvisoryFenceSuite {
         locks.tryShare(List.of(held));
         locks.release(List.of(new DatabaseLocks.Lock(1, 0), held));
         assertThatNoLockIsHeld();
-    }
-
-    @Test
-    void aThousandKeysFitIntoOneCall() throws SQLException {
-        Lease[] leases =
-                IntStream.range(0, 1_000).mapToObj(i -> new Lease(path + i)).toArray(Lease[]::new);
-        begin(patient, connect(), new Lease(path + 999));
-        leases[999] = new Lease(path + 999);
-        begin(impatient, connect(), leases).commit();
     }
 
     /** With other names, instances of two releases would not fence each other during an upgrade. */
