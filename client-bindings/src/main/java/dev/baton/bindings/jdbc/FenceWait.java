@@ -43,7 +43,7 @@ final class FenceWait {
     FenceWait(List<? extends DistributedLease> leases, Duration timeout, @Nullable Duration sessionTimeout) {
         this.leases = leases;
         this.timeout = timeout;
-        Duration half = timeout.dividedBy(2);
+        Duration half = Duration.ofNanos(timeout.toNanos() / 2); // dividedBy is slow
         this.patience = sessionTimeout == null || sessionTimeout.compareTo(half) < 0 ? sessionTimeout : half;
     }
 

@@ -15,6 +15,8 @@ import java.util.List;
  */
 final class PostgresLocks extends DatabaseLocks {
     private static final Dialect DIALECT = new PostgresDialect();
+    private static final Locking EXCLUSIVE = new Locking("pg_try_advisory_xact_lock(?)");
+    private static final Locking SHARED = new Locking("pg_try_advisory_xact_lock_shared(?)");
     private static final String GRANTED = " FROM pg_locks l JOIN pg_stat_activity a ON a.pid = l.pid"
             + " WHERE l.locktype = 'advisory' AND l.granted AND l.objsubid = 1";
     private static final String KEY = "(CAST(l.classid AS bigint) << 32) + CAST(l.objid AS bigint)";
@@ -23,10 +25,23 @@ final class PostgresLocks extends DatabaseLocks {
         super(connection, database);
     }
 
-    /** Has a parameter for each key. With an array, the server would plan the statement anew each time. */
-    private Reply attemptAt(String locking, List<Long> keys) throws SQLException {
-        String sql = "SELECT CASE WHEN " + DIALECT.serverExpression() + " = ? THEN " + locking + " END,"
+    private static String select(String locking) {
+        return "SELECT CASE WHEN " + DIALECT.serverExpression() + " = ? THEN " + locking + " END,"
                 + " CAST(date_part('epoch', clock_timestamp()) * 1000 AS bigint), pg_backend_pid()";
+    }
+
+    /** Has a parameter for each key. With an array, the server would plan the statement anew each time. */
+    private record Locking(String call, String ofOneKey) {
+        Locking(String call) {
+            this(call, select(call));
+        }
+
+        String sql(List<Long> keys) {
+            return keys.size() == 1 ? ofOneKey : select(each(keys, call, " AND "));
+        }
+    }
+
+    private Reply attemptAt(String sql, List<Long> keys) throws SQLException {
         List<Object> parameters = new ArrayList<>(List.of(database.server()));
         parameters.addAll(keys);
         return attempt(sql, parameters);
@@ -42,12 +57,12 @@ final class PostgresLocks extends DatabaseLocks {
         // Some compatible databases have these functions, but lock nothing.
         String locking = "pg_try_advisory_xact_lock(?) AND pg_try_advisory_xact_lock_shared(?)"
                 + " AND EXISTS (SELECT 1 FROM pg_locks l WHERE l.locktype = 'advisory' AND " + KEY + " = ?)";
-        return apart(() -> attemptAt(locking, List.of(key, key, key)));
+        return apart(() -> attemptAt(select(locking), List.of(key, key, key)));
     }
 
     @Override
     Reply tryPass(List<Long> keys) throws SQLException {
-        return attemptAt(each(keys, "pg_try_advisory_xact_lock(?)", " AND "), keys);
+        return attemptAt(EXCLUSIVE.sql(keys), keys);
     }
 
     @Override
@@ -79,7 +94,8 @@ final class PostgresLocks extends DatabaseLocks {
 
     @Override
     Reply tryShare(List<Lock> locks) throws SQLException {
-        return attemptAt(each(locks, "pg_try_advisory_xact_lock_shared(?)", " AND "), keysOf(locks));
+        List<Long> keys = keysOf(locks);
+        return attemptAt(SHARED.sql(keys), keys);
     }
 
     @Override
