@@ -52,7 +52,7 @@ public final class QueueOrder<T> {
 
     /**
      * Returns due-time order, as in Curator's {@code DistributedDelayQueue}: the earliest due time
-     * first. No item is delivered before its due time, as measured by the consumer's clock.
+     * first. No item is delivered before its due time, as measured in whole milliseconds by the consumer's clock.
      *
      * @param dueTime returns the due time of an item; {@code put} calls it once, on the caller's thread
      */

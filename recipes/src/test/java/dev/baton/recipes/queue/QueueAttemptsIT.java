@@ -310,7 +310,7 @@ class QueueAttemptsIT extends RecipeSuite {
         Instant due = Instant.now().plusMillis(300);
         producer.put("soon", Duration.ofMillis(300));
         assertThat(get(first).value()).isEqualTo("soon");
-        assertThat(Instant.now()).isAfterOrEqualTo(due);
+        assertThat(System.currentTimeMillis()).isGreaterThanOrEqualTo(due.toEpochMilli());
         get(first).fail(BROKEN);
         producer.put("now");
 

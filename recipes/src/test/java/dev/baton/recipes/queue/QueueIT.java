@@ -310,7 +310,7 @@ class QueueIT extends RecipeSuite {
         Instant due = Instant.now().plusMillis(800);
         get(delayed.putAsync(ranked(bytes("later"), due)));
         WorkItem<byte[]> later = delayed.take(LIMIT);
-        assertThat(Instant.now()).isAfterOrEqualTo(due);
+        assertThat(System.currentTimeMillis()).isGreaterThanOrEqualTo(due.toEpochMilli());
         assertThat(text(later.value())).isEqualTo("later");
     }
 
@@ -331,7 +331,7 @@ class QueueIT extends RecipeSuite {
         assertThat(get(queue.sizeAsync())).isEqualTo(1);
 
         WorkItem<byte[]> second = queue.take(LIMIT);
-        assertThat(Instant.now()).isAfterOrEqualTo(due);
+        assertThat(System.currentTimeMillis()).isGreaterThanOrEqualTo(due.toEpochMilli());
         assertThat(text(second.value())).isEqualTo("second attempt");
         get(client.deleteAsync(path + "-claims/" + second.id()));
         assertThatThrownBy(() -> second.postpone(bytes("third attempt"), due)).isInstanceOf(LockLostException.class);
