@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -92,16 +93,17 @@ public final class AdvisoryFence {
     }
 
     /**
-     * Checks that a database can be fenced, and reads its clock. Call it only before the application holds a lease.
+     * Checks that a database can be fenced, and reads its clock.
      *
      * @param connection is not in a transaction of the application
+     * @param beforeAnyLease returns whether the application is still starting, and so has held no lease
      * @throws SQLFeatureNotSupportedException if it cannot be fenced
      */
-    public void check(Connection connection) throws SQLException {
+    public void check(Connection connection, BooleanSupplier beforeAnyLease) throws SQLException {
         outsideTransaction(connection, () -> {
             DatabaseLocks locks = locksOf(connection, /* afresh= */ true);
             Reply reply = probe(locks);
-            if (reply.outcome() == Outcome.GRANTED) {
+            if (reply.outcome() == Outcome.GRANTED && beforeAnyLease.getAsBoolean()) {
                 clocks.putIfAbsent(serverOf(locks), DatabaseClock.beforeAnyLease(reply.clock()));
             }
             FenceCall.commitIfManual(connection);
@@ -216,7 +218,9 @@ public final class AdvisoryFence {
         String state = String.valueOf(failure.getSQLState());
         return state.startsWith("0A") || state.startsWith("42")
                 ? new SQLFeatureNotSupportedException(
-                        "the database has no working locks: " + failure.getMessage(), failure)
+                        "the database lacks what the fence needs for its locks, or has not granted it to this user: "
+                                + failure.getMessage(),
+                        failure)
                 : failure;
     }
 }

@@ -77,7 +77,10 @@ abstract sealed class DatabaseLocks permits PostgresLocks, MySqlLocks {
         return locks.stream().map(Lock::key).toList();
     }
 
-    /** Returns how many transactions can share a lock, or 0 if there is no limit. */
+    /**
+     * Returns how many threads can share a lock, or 0 if there is no limit. Their nested transactions have as many slots
+     * again, so that they do not wait for the outer ones.
+     */
     abstract int slots();
 
     /** Takes and frees a lock with an unused key. The outcome is {@code GRANTED} if the database has really locked it. */
@@ -114,7 +117,7 @@ abstract sealed class DatabaseLocks permits PostgresLocks, MySqlLocks {
     /** Ends a session if it is still in the way, and returns whether it was. */
     abstract boolean end(Blocker blocker) throws SQLException;
 
-    /** Says what a database user needs to end the sessions of other users. */
+    /** Says what to grant, and to whom, in order to end the sessions of other users. */
     abstract String grantToEnd();
 
     /** Runs a step so that neither its locks nor its failure affect the connection's transaction, if there is one. */

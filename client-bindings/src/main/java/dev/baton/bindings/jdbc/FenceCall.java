@@ -158,7 +158,7 @@ final class FenceCall {
         for (Passage passage : place.passages()) {
             int slot = 0;
             if (place.locks().slots() > 0) {
-                slot = wait.take(passage.freeSlots, place.locks().slots());
+                slot = wait.take(passage.freeSlots(), place.locks().slots());
                 attempt.slots.add(slot);
             }
             for (long key : passage.keys) {
@@ -192,7 +192,7 @@ final class FenceCall {
             List<Passage> passages = held.place.passages();
             passages.forEach(passage -> passage.leave(held.session));
             for (int i = 0; i < held.slots.size(); i++) {
-                passages.get(i).freeSlots.add(held.slots.get(i));
+                passages.get(i).returnSlot(held.slots.get(i));
             }
         }
     }

@@ -69,8 +69,9 @@ final class FenceWait {
 
     private String advice(DatabaseLocks locks) {
         if (refusal != null) {
-            return "Baton could not end it: " + refusal.getMessage() + ". End it yourself. To let Baton do so, use the"
-                    + " same database user in all instances, or grant this one " + locks.grantToEnd();
+            return "Baton could not end it: " + refusal.getMessage()
+                    + ". End it yourself. To let Baton end the sessions" + " of other users, grant "
+                    + locks.grantToEnd();
         }
         return patience == null
                 ? "This application ends no sessions, so end it yourself if its instance is gone"

@@ -158,8 +158,8 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public DatabaseLocks locks(Connection connection, DatabaseId database) {
-        return new MySqlLocks(connection, database);
+    public DatabaseLocks locks(Connection connection, DatabaseId database) throws SQLException {
+        return MySqlLocks.of(connection, database);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.baton.bindings.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The named locks of MySQL and MariaDB. They are exclusive, so a key has one for each transaction that may share it,
- * and a pass must find them all free. They are server-wide, so their names contain the schema. And they belong to the
+ * and a pass must find them all free. They are server-wide, so their names contain the schema of the URL; the current
+ * schema would not do, because a pool does not undo a USE. And they belong to the
  * session, so each must be released before its connection returns to the pool.
  *
  * <p>A key has one more lock, its <em>gate</em>, which is held while sessions are ended. Nothing identifies a
@@ -34,7 +36,22 @@ final class MySqlLocks extends DatabaseLocks {
 
     private final String prefix;
 
-    MySqlLocks(Connection connection, DatabaseId database) {
+    /** The session that has last been asked for a lock, or 0. */
+    private long session;
+
+    static MySqlLocks of(Connection connection, DatabaseId current) throws SQLException {
+        String address = connection.getMetaData().getURL().split("\\?", 2)[0];
+        if (address.startsWith("jdbc:mysql") && address.contains(":loadbalance:")) {
+            throw new SQLFeatureNotSupportedException(
+                    "with loadbalance in its URL, MySQL's driver changes the session at"
+                            + " each commit, before Baton can release the database's lock. Remove it from the URL");
+        }
+        int slash = address.lastIndexOf('/');
+        String schema = slash > address.indexOf("//") + 1 ? address.substring(slash + 1) : "";
+        return new MySqlLocks(connection, new DatabaseId(current.server(), current.start(), schema));
+    }
+
+    private MySqlLocks(Connection connection, DatabaseId database) {
         super(connection, database);
         // A hash, because a lock's name has at most 64 characters. Some servers ignore the case of a schema's name.
         prefix = "baton." + HexFormat.of().toHexDigits(keyOf(database.catalog().toLowerCase(Locale.ROOT))) + ".";
@@ -55,18 +72,19 @@ final class MySqlLocks extends DatabaseLocks {
     /** The gates come first, so that a pass waits for them before it touches a slot. */
     private List<String> allNames(List<Long> keys) {
         Stream<String> slots =
-                keys.stream().flatMap(key -> IntStream.range(0, SLOTS).mapToObj(slot -> name(key, slot)));
+                keys.stream().flatMap(key -> IntStream.range(0, 2 * SLOTS).mapToObj(slot -> name(key, slot)));
         return Stream.concat(gates(keys).stream(), slots).toList();
     }
 
     private Reply attemptAt(String locking, List<String> names) throws SQLException {
         // NOW() would be the time at which the statement began.
-        String sql =
-                "SELECT CASE WHEN " + DIALECT.serverExpression() + " = ? AND IFNULL(DATABASE(), '') = ? THEN IFNULL("
-                        + locking + ", 0) END, CAST(UNIX_TIMESTAMP(SYSDATE(3)) * 1000 AS SIGNED), CONNECTION_ID()";
-        List<String> parameters = new ArrayList<>(List.of(database.server(), database.catalog()));
+        String sql = "SELECT CASE WHEN " + DIALECT.serverExpression() + " = ? THEN IFNULL(" + locking
+                + ", 0) END, CAST(UNIX_TIMESTAMP(SYSDATE(3)) * 1000 AS SIGNED), CONNECTION_ID()";
+        List<String> parameters = new ArrayList<>(List.of(database.server()));
         parameters.addAll(names);
-        return attempt(sql, parameters);
+        Reply reply = attempt(sql, parameters);
+        session = reply.session();
+        return reply;
     }
 
     @Override
@@ -132,8 +150,8 @@ final class MySqlLocks extends DatabaseLocks {
     private void free(List<String> names) {
         boolean freed = false;
         try (NetworkTimeout unused = NetworkTimeout.set(connection, RELEASE_TIMEOUT)) {
-            callOnEach("RELEASE_LOCK(?)", names);
-            freed = true;
+            // A driver or a proxy may have moved the connection, and keep the session that has the locks.
+            freed = callOnEach("RELEASE_LOCK(?)", names) == session || session == 0;
         } catch (SQLException | RuntimeException e) {
             LOG.debug("cannot release the fence's locks; closing the connection instead", e);
         } finally {
@@ -143,9 +161,10 @@ final class MySqlLocks extends DatabaseLocks {
         }
     }
 
-    /** Unlike CONCAT or an operator, CONCAT_WS goes on after a call that returns null. */
-    private void callOnEach(String call, List<String> names) throws SQLException {
-        queryOne("SELECT CONCAT_WS(',', " + each(names, call, ", ") + ")", names, row -> true);
+    /** Returns the session. Unlike CONCAT or an operator, CONCAT_WS goes on after a call that returns null. */
+    private long callOnEach(String call, List<String> names) throws SQLException {
+        String sql = "SELECT CONCAT_WS(',', " + each(names, call, ", ") + "), CONNECTION_ID()";
+        return queryOne(sql, names, row -> row.getLong(2));
     }
 
     private void abort() {
@@ -177,14 +196,14 @@ final class MySqlLocks extends DatabaseLocks {
                     String who = "user " + row.getString("User") + " at " + row.getString("Host");
                     return Map.entry(row.getLong("Id"), " (" + who + (state.isEmpty() ? "" : ", " + state) + ")");
                 })
-                .forEach(session -> details.put(session.getKey(), session.getValue()));
+                .forEach(entry -> details.put(entry.getKey(), entry.getValue()));
         for (String name : names) {
-            Long session = holders.get(name);
-            if (session != null) {
-                String detail = details.getOrDefault(session, "");
+            Long holder = holders.get(name);
+            if (holder != null) {
+                String detail = details.getOrDefault(holder, "");
                 blockers.putIfAbsent(
-                        session,
-                        new Blocker(session, name, "connection " + session + detail, detail.contains("semi-sync ACK")));
+                        holder,
+                        new Blocker(holder, name, "connection " + holder + detail, detail.contains("semi-sync ACK")));
             }
         }
         return List.copyOf(blockers.values());
@@ -197,9 +216,9 @@ final class MySqlLocks extends DatabaseLocks {
             Map<String, Long> holders = new HashMap<>();
             String[] sessions = row.getString(1).split(",", -1);
             for (int i = 0; i < sessions.length; i++) {
-                long session = Long.parseLong(sessions[i]);
-                if (session != 0 && session != row.getLong(2)) {
-                    holders.put(names.get(i), session);
+                long holder = Long.parseLong(sessions[i]);
+                if (holder != 0 && holder != row.getLong(2)) {
+                    holders.put(names.get(i), holder);
                 }
             }
             return holders;
@@ -210,7 +229,7 @@ final class MySqlLocks extends DatabaseLocks {
     void whileEnding(List<Long> keys, Action action) throws SQLException {
         List<String> gates = gates(keys);
         try {
-            callOnEach("GET_LOCK(?, 0)", gates);
+            session = callOnEach("GET_LOCK(?, 0)", gates);
             action.run();
         } finally {
             free(gates);
@@ -236,7 +255,7 @@ final class MySqlLocks extends DatabaseLocks {
 
     @Override
     String grantToEnd() {
-        return "the privilege CONNECTION_ADMIN (in MariaDB, CONNECTION ADMIN)";
+        return "CONNECTION_ADMIN (in MariaDB, CONNECTION ADMIN) to this connection's user";
     }
 
     @Override

@@ -4,7 +4,6 @@ import dev.baton.recipes.DistributedLease;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -27,11 +26,14 @@ final class Passage {
     /** The keys of the lease's recipes. */
     final List<Long> keys;
 
-    /** The slots that none of the lease's transactions uses. Unused if the database has shared locks. */
-    final BlockingQueue<Integer> freeSlots;
+    /** The slots that none of the lease's transactions uses. Empty if the database has shared locks. */
+    private final BlockingQueue<Integer> outerSlots;
 
-    /** The sessions in which the lease's transactions hold its locks. */
-    private final Set<Long> sessions = ConcurrentHashMap.newKeySet();
+    private final BlockingQueue<Integer> nestedSlots;
+    private final int slots;
+
+    /** The sessions in which the lease's transactions hold its locks, and their threads. */
+    private final Map<Long, Thread> sessions = new ConcurrentHashMap<>();
 
     private final AtomicReference<State> state = new AtomicReference<>(State.OPEN);
 
@@ -39,10 +41,16 @@ final class Passage {
         keys = lease.exclusiveHolds().stream()
                 .map(hold -> DatabaseLocks.keyOf(hold.serverPath()))
                 .toList();
-        freeSlots = new ArrayBlockingQueue<>(
-                Math.max(1, slots),
+        this.slots = slots;
+        outerSlots = queueOf(0, slots);
+        nestedSlots = queueOf(slots, 2 * slots);
+    }
+
+    private static BlockingQueue<Integer> queueOf(int from, int to) {
+        return new ArrayBlockingQueue<>(
+                Math.max(1, to - from),
                 /* fair= */ true,
-                IntStream.range(0, slots).boxed().toList());
+                IntStream.range(from, to).boxed().toList());
     }
 
     static Passage of(DistributedLease lease, DatabaseLocks locks) {
@@ -57,7 +65,7 @@ final class Passage {
     static boolean hasSession(DistributedLease lease, DatabaseId database, long session) {
         return byDatabase(lease).entrySet().stream()
                 .anyMatch(known -> known.getKey().server().equals(database.server())
-                        && known.getValue().sessions.contains(session));
+                        && known.getValue().sessions.containsKey(session));
     }
 
     boolean isPassed() {
@@ -73,8 +81,17 @@ final class Passage {
         state.set(passed ? State.PASSED : State.OPEN);
     }
 
+    /** Returns the slots from which this thread's next transaction takes one. */
+    BlockingQueue<Integer> freeSlots() {
+        return sessions.containsValue(Thread.currentThread()) ? nestedSlots : outerSlots;
+    }
+
+    void returnSlot(int slot) {
+        (slot < slots ? outerSlots : nestedSlots).add(slot);
+    }
+
     void enter(long session) {
-        sessions.add(session);
+        sessions.put(session, Thread.currentThread());
     }
 
     void leave(long session) {

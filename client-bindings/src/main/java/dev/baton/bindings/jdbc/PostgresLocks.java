@@ -146,7 +146,7 @@ final class PostgresLocks extends DatabaseLocks {
 
     @Override
     String grantToEnd() {
-        return "the roles pg_signal_backend and pg_read_all_stats";
+        return "pg_signal_backend and pg_read_all_stats to this connection's user, or to the role that it sets";
     }
 
     @Override

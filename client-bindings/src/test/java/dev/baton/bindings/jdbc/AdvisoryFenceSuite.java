@@ -107,7 +107,7 @@ abstract class AdvisoryFenceSuite {
 
     AdvisoryFence checked(AdvisoryFence fence) throws SQLException {
         try (Connection connection = database.connect()) {
-            fence.check(connection);
+            fence.check(connection, () -> true);
         }
         return fence;
     }
@@ -235,8 +235,12 @@ abstract class AdvisoryFenceSuite {
         return task;
     }
 
+    boolean hasWaiter() throws SQLException {
+        return !database.rows(countWaiters()).get(0).equals("0");
+    }
+
     void awaitWaiter() {
-        await().atMost(LONG).until(() -> !database.rows(countWaiters()).get(0).equals("0"));
+        await().atMost(LONG).until(this::hasWaiter);
     }
 
     /** Runs an action before and after each call that reaches the database. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.baton.testing.harness.DatabaseServer;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +18,14 @@ class MySqlAdvisoryFenceTest extends NamedLocksSuite {
     @Override
     String limitStatements() {
         return "SET max_execution_time = 300";
+    }
+
+    @Test
+    void aDriverThatBalancesEachTransactionIsRefused() {
+        TestDatabase balanced = new TestDatabase(database.url().replace("mysql:", "mysql:loadbalance:"));
+        assertThatThrownBy(() -> begin(patient, connect(balanced), new Lease()))
+                .isInstanceOf(SQLFeatureNotSupportedException.class)
+                .hasMessageContaining("loadbalance");
     }
 
     @Test

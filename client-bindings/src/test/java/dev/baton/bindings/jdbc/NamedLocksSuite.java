@@ -2,12 +2,15 @@ package dev.baton.bindings.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Adds what follows from the locks of MySQL and MariaDB being exclusive and server-wide. */
@@ -22,10 +25,12 @@ abstract class NamedLocksSuite extends AdvisoryFenceSuite {
         return "SELECT CONNECTION_ID()";
     }
 
-    private List<Open> fillAllSlots(Lease lease) throws SQLException {
+    /** Begins each transaction on a thread of its own. */
+    private List<Open> fillSlots(Lease lease, int count) throws Exception {
         List<Open> open = new ArrayList<>();
-        for (int i = 0; i < 16; i++) {
-            open.add(begin(patient, connect(), lease));
+        for (int i = 0; i < count; i++) {
+            Connection connection = connect();
+            open.add(inBackground(() -> begin(patient, connection, lease)).get());
         }
         return open;
     }
@@ -33,7 +38,7 @@ abstract class NamedLocksSuite extends AdvisoryFenceSuite {
     @Test
     void aSeventeenthTransactionWaitsForAnySlot() throws Exception {
         Lease lease = new Lease();
-        List<Open> open = fillAllSlots(lease);
+        List<Open> open = fillSlots(lease, 16);
         assertThatThrownBy(() -> begin(new AdvisoryFence(() -> Duration.ZERO, SHORT, true), connect(), lease))
                 .hasMessageContaining("16 open transactions");
 
@@ -50,7 +55,7 @@ abstract class NamedLocksSuite extends AdvisoryFenceSuite {
 
     @Test
     void aPassWaitsForTheLastSlot() throws Exception {
-        List<Open> open = fillAllSlots(new Lease());
+        List<Open> open = fillSlots(new Lease(), 16);
         for (Open one : open.subList(0, 15)) {
             one.commit();
         }
@@ -70,19 +75,59 @@ abstract class NamedLocksSuite extends AdvisoryFenceSuite {
         successor.get().commit();
     }
 
+    /** A pool does not undo a tenant's USE, so its connections differ in their current schema. */
     @Test
-    void aConnectionThatHasChangedItsSchemaPassesThere() throws Exception {
-        Open former = begin(patient, connect(), new Lease());
-        Connection connection = connect(other);
-        Lease lease = new Lease();
-        patient.pass(connection, List.of(lease));
-        execute(connection, "USE shop");
+    void aConnectionThatHasChangedItsSchemaTakesTheSameLocks() throws Exception {
+        Connection used = connect();
+        used.setCatalog("other");
+        Open former = begin(patient, used, new Lease());
 
-        var successor = inBackground(() -> begin(patient, connection, lease));
+        var successor = inBackground(() -> begin(patient, connect(), new Lease()));
 
-        awaitWaiter();
+        await().atMost(LONG).until(() -> successor.isDone() || hasWaiter());
+        assertThat(successor).isNotDone();
+        used.setCatalog("shop");
         former.commit();
         successor.get().commit();
+    }
+
+    @Test
+    void aNestedTransactionNeedsNoSlotOfTheOuterOnes() throws Exception {
+        Lease lease = new Lease();
+        List<Open> outer = new ArrayList<>(List.of(begin(patient, connect(), lease)));
+        outer.addAll(fillSlots(lease, 15));
+        Open nested = begin(new AdvisoryFence(() -> LONG, SHORT, true), connect(), lease);
+        for (Open one : outer) {
+            one.commit();
+        }
+
+        var successor = inBackground(() -> begin(patient, connect(), new Lease()));
+
+        awaitWaiter();
+        nested.commit();
+        successor.get().commit();
+    }
+
+    @Test
+    void aConnectionThatMovesToAnotherSessionAtTheCommitIsClosed() throws SQLException {
+        List<Connection> sessions = List.of(connect(), connect());
+        AtomicInteger commits = new AtomicInteger();
+        Connection balancing = (Connection) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
+                    Connection current = sessions.get(commits.get());
+                    if (method.getName().equals("abort")) {
+                        method.invoke(sessions.get(1 - commits.get()), arguments);
+                    } else if (method.getName().equals("commit")) {
+                        commits.incrementAndGet();
+                    }
+                    return method.invoke(current, arguments);
+                });
+        Open open = begin(patient, balancing, new Lease());
+
+        balancing.commit();
+        open.share().release();
+
+        assertThatNoLockIsHeld();
     }
 
     @Test

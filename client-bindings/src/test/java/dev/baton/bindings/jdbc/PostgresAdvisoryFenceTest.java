@@ -126,7 +126,7 @@ class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
         imitation.execute("ALTER DATABASE imitation SET search_path = public, pg_catalog");
 
         for (TestDatabase refused : List.of(asUser(forbidden, "guest"), imitation)) {
-            assertThatThrownBy(() -> patient.check(connect(refused)))
+            assertThatThrownBy(() -> patient.check(connect(refused), () -> true))
                     .isInstanceOf(SQLFeatureNotSupportedException.class);
             assertThatThrownBy(() -> patient.pass(connect(refused), List.of(new Lease())))
                     .isInstanceOf(SQLFeatureNotSupportedException.class);

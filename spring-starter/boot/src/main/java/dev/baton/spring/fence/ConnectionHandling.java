@@ -5,17 +5,25 @@ import dev.baton.spring.transaction.Transactions;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.SQLException;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.AbstractDriverBasedDataSource;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.util.ClassUtils;
 
 /** Finds out, without connecting, when a transaction manager gets its connections and when it returns them. */
 final class ConnectionHandling {
+    /** The classes of pools, drivers and tracing libraries, and Spring's own, apart from its adapters. */
+    private static final Pattern NO_ROUTER = Pattern.compile("(com.zaxxer|org.apache.(commons|tomcat)|com.alibaba.druid"
+            + "|com.mchange|io.agroal|oracle|org.postgresql|com.mysql|org.mariadb|org.h2|org.hsqldb|org.sqlite"
+            + "|net.ttddyy|com.p6spy|io.opentelemetry|jdk|com.sun|org.springframework)\\.(?!.*Adapter$).*");
+
     private ConnectionHandling() {}
 
     /** Returns why a manager without a data source cannot be fenced, or null if it has nothing to do with JDBC. */
@@ -26,13 +34,23 @@ final class ConnectionHandling {
         return jpaSetting(manager, "") == null ? null : "its EntityManagerFactory has no DataSource";
     }
 
-    /** Returns the router, if a manager has one that it asks only at the first statement of a transaction. */
+    /**
+     * Returns what may be a router, if a manager asks it only at the first statement of a transaction. An unknown class
+     * counts as one, because a connection that is taken too early would lead to the wrong tenant.
+     */
     static @Nullable DataSource lazyRouterOf(ManagedDataSource managed) {
         LazyConnectionDataSourceProxy lazy = unwrap(managed.source(), LazyConnectionDataSourceProxy.class);
         boolean delayed =
                 "true".equals(jpaSetting(managed.manager(), "hibernate.connection.provider_disables_autocommit"));
         DataSource target = lazy != null ? lazy.getTargetDataSource() : delayed ? managed.source() : null;
-        // Routers extend AbstractDataSource, but not all extend AbstractRoutingDataSource. Pools extend neither.
+        DataSource layer = target;
+        while (layer != null) {
+            if (!NO_ROUTER.matcher(ClassUtils.getUserClass(layer).getName()).matches()) {
+                return layer;
+            }
+            layer = layer instanceof DelegatingDataSource wrapper ? wrapper.getTargetDataSource() : null;
+        }
+        // Behind other wrappers, only a base class shows a router. Pools do not extend it.
         DataSource found = unwrap(target, AbstractDataSource.class);
         return found instanceof AbstractDriverBasedDataSource ? null : found;
     }

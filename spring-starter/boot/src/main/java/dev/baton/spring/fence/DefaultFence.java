@@ -11,6 +11,11 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +28,7 @@ final class DefaultFence extends ManagerFence {
     private static final Pattern EMBEDDED = Pattern.compile("jdbc:(hsqldb:(?!hsql|http)|derby:(?!//)|sqlite:|duckdb:)");
 
     private static final Set<String> WITH_SESSION_LOCKS = Set.of("MySQL", "MariaDB");
+    private static final long STARTUP_WAIT_SECONDS = 10;
 
     private final DefaultFences fences;
     private final AdvisoryFence fence;
@@ -57,9 +63,21 @@ final class DefaultFence extends ManagerFence {
         return leases;
     }
 
-    /** Checks the database at startup. */
-    void check() throws SQLException {
-        onConnection(source, fence::check);
+    /** Checks the database at startup. It gives up after a while, which a pool that is starting would not. */
+    void check() throws ExecutionException, InterruptedException, TimeoutException {
+        AtomicBoolean awaited = new AtomicBoolean(true);
+        FutureTask<Boolean> task = new FutureTask<>(() -> {
+            onConnection(source, connection -> fence.check(connection, awaited::get));
+            return true;
+        });
+        Thread thread = new Thread(task, "baton-fence-check");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            task.get(STARTUP_WAIT_SECONDS, TimeUnit.SECONDS);
+        } finally {
+            awaited.set(false); // do not interrupt: that would close the files of an H2 database
+        }
     }
 
     @Override
@@ -81,9 +99,10 @@ final class DefaultFence extends ManagerFence {
     private void onConnection(DataSource connections, Use use) throws SQLException {
         DataSource router = handling.obtain().lazyRouter();
         if (router != null) {
-            throw new SQLFeatureNotSupportedException(router.getClass().getName() + " chooses the database only at the"
-                    + " first statement, but the fence needs the connection before the method runs. Choose the database"
-                    + " before the transaction begins, without a LazyConnectionDataSourceProxy or Hibernate's"
+            throw new SQLFeatureNotSupportedException(router.getClass().getName() + " may choose the database at the"
+                    + " first statement, but the fence needs the connection before the method runs. For read replicas,"
+                    + " replace it with LazyConnectionDataSourceProxy.setReadOnlyDataSource. For tenants, choose one"
+                    + " before the transaction begins, and remove the LazyConnectionDataSourceProxy or Hibernate's"
                     + " provider_disables_autocommit");
         }
         Connection connection = connections.getConnection();

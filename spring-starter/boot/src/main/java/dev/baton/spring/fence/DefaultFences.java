@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -124,11 +126,16 @@ final class DefaultFences implements Fence.Factory {
         }
         try {
             ((DefaultFence) candidate).check();
-        } catch (SQLFeatureNotSupportedException e) {
-            throw new BatonConfigurationException(Fence.ENABLED, null, reason(name, e.getMessage()), REMEDY, e);
-        } catch (SQLException | RuntimeException e) {
+        } catch (ExecutionException | TimeoutException e) {
+            if (e.getCause() instanceof SQLFeatureNotSupportedException refusal) {
+                throw new BatonConfigurationException(
+                        Fence.ENABLED, null, reason(name, refusal.getMessage()), REMEDY, refusal);
+            }
             // The database may be down, or a router may need a tenant.
-            LOG.info("cannot check the fence of {} yet; will check at its first use: {}", name, e.toString());
+            String cause = e instanceof TimeoutException ? "the database does not answer" : e.getMessage();
+            LOG.info("cannot check the fence of {} yet; will check at its first use: {}", name, cause);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -198,6 +198,18 @@ public final class TransactionGuard implements BeanPostProcessor, PriorityOrdere
                 scope.holder().committed();
             }
         }
+
+        /** Spring keeps its callbacks in a set. Comparing the scopes' contents would take cubic time for many keys. */
+        @Override
+        @SuppressWarnings("ReferenceEquality")
+        public boolean equals(@Nullable Object other) {
+            return other instanceof CommitCheck check && check.scope == scope;
+        }
+
+        @Override
+        public int hashCode() {
+            return System.identityHashCode(scope);
+        }
     }
 
     /** Isolated in a separate class because JPA is optional at run time. */

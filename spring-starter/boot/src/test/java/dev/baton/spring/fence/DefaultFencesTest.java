@@ -19,7 +19,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -28,6 +30,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -161,7 +164,33 @@ class DefaultFencesTest {
         // Tracing libraries put a wrapper around each data source.
         DataSource lazy =
                 new DelegatingDataSource(new LazyConnectionDataSourceProxy(new DelegatingDataSource(router())));
-        isRefusedForLocksOnly(() -> new JdbcTransactionManager(lazy), "only at the first statement");
+        isRefusedForLocksOnly(() -> new JdbcTransactionManager(lazy), "at the first statement");
+    }
+
+    @Test
+    void anyDataSourceOfTheApplicationBehindALazyProxyMayBeARouter() {
+        DataSource choosesSchema = new DelegatingDataSource(inMemory) {};
+        with(new LazyConnectionDataSourceProxy(choosesSchema), Locked.class)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("setReadOnlyDataSource"));
+        runsUnderALock(with(new LazyConnectionDataSourceProxy(new DelegatingDataSource(inMemory)), Locked.class));
+    }
+
+    @Test
+    @Tag("extended") // waits for the limit
+    void aDatabaseThatDoesNotAnswerDoesNotHoldUpTheStartup() {
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        DataSource silent = new DelegatingDataSource(inMemory) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                started.orTimeout(60, TimeUnit.SECONDS).join();
+                return super.getConnection();
+            }
+        };
+        with(silent, Locked.class).run(context -> {
+            assertThat(started.complete(null)).isTrue();
+            assertThat(context.getBean(Locked.class).call(() -> transact(context)))
+                    .isTrue();
+        });
     }
 
     @Test
