@@ -130,6 +130,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.mockito</groupId>
+      <artifactId>mockito-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
       <version>7.10.1</version>
@@ -234,6 +239,7 @@
                     <include>**/SslBundleTest.java</include>
                     <include>**/ExistingApplicationTest.java</include>
                     <include>**/BeanOrderTest.java</include>
+                    <include>**/SelfInvocationsTest.java</include>
                     <include>**/ShutdownOrderTest.java</include>
                     <include>**/TwoRegistriesTest.java</include>
                     <include>**/DockerComposeTest.java</include>

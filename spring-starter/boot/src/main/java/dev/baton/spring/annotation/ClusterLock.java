@@ -28,9 +28,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  *   <li><b>JPA:</b> the method's transactions bypass the second-level cache. In a web application with JPA, startup fails unless
  *       {@code spring.jpa.open-in-view} is set; set it to {@code false}.
  *   <li><b>Method security</b> runs before the lock is acquired, unless the application orders it after the bean's
- *       transaction advice.
+ *       transaction or cache advice.
  *   <li><b>Lock not acquired:</b> the method does not run, and the caller gets a {@link LockNotAcquiredException}.
- *       A {@link QueueListener} gets its item again later.
+ *       A {@link QueueListener} gets its item again later, and loses an attempt only if the server refuses the lock.
  *   <li><b>Lock lost:</b> the transaction rolls back if the client cannot prove before the commit that it holds the
  *       lock, and the caller gets a {@link dev.baton.recipes.LockLostException}. A method without a transaction runs to
  *       completion before the exception is thrown.
@@ -54,8 +54,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>This is the same lock that the {@code LockRegistry} returns for the key {@code name} or {@code name:key}.
  *
  * <p>The annotation is applied through a Spring proxy, so startup fails if the method is private, static or final, or
- * if its class is final. Self-invocation (a call from within the same object) does not acquire the lock, and is
- * reported by a warning at startup. To lock there, or only part of a method, use {@code LockTemplate}.
+ * if its class is final. It also fails if the bean has no proxy, or calls the method on {@code this} without holding the
+ * same lock. To lock there, or only part of a method, use {@code LockTemplate}.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
@@ -71,9 +71,11 @@ public @interface ClusterLock {
      * one lock.
      *
      * <p>The value must be text, a whole number, a {@code UUID}, an enum, a {@code java.time} value without a zone
-     * (including {@code Instant}), or a list of these, which identifies a single lock. The same goes for the operands of
-     * {@code +}. For any other value, including {@code null}, the call throws an {@link IllegalArgumentException}.
-     * Unwrap an identifier class, as in {@code #id.value}.
+     * (including {@code Instant}), or a list of these that the expression writes out: <code>{#country, #phone}</code>
+     * identifies a single lock. The same goes for the operands of {@code +}. For any other value, including {@code null}
+     * and a collection from an argument, the call throws an {@link IllegalArgumentException}. Use {@link #keys} for a
+     * collection, and unwrap an identifier class, as in {@code #id.value}. The text {@code name:key} can have up to
+     * 10,000 characters.
      */
     String key() default "";
 
@@ -94,8 +96,12 @@ public @interface ClusterLock {
     /**
      * The maximum time to wait for the lock, or for all {@link #keys} together, such as {@code 500ms}, {@code 10s} or a
      * placeholder. With {@code 0s}, the call fails instead of waiting for another holder, but still waits up to
-     * {@code baton.operation-timeout} for the server's reply. Give an {@code @Async} method a long timeout, such as
-     * {@code 5m}, because its caller cannot retry it.
+     * {@code baton.operation-timeout} for the server's reply.
+     *
+     * <p>By default, a call waits for ten seconds. Work that nobody would retry waits for two session timeouts if that is
+     * longer, so that it outlasts the lock of a crashed instance. This applies to any lock in the run of a
+     * {@link ClusterScheduled} job, and to a method with {@code @Async}, {@code @Scheduled} or
+     * {@code @TransactionalEventListener}.
      */
-    String timeout() default "10s";
+    String timeout() default "";
 }

@@ -53,7 +53,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p><b>A direct call</b> through the bean works like {@link ClusterLock} with the job's lock. It runs on the calling
  * instance, even if the job is paused, and the caller gets its result or exception. If a run is still in progress after
- * ten seconds of waiting, the call throws a {@link LockNotAcquiredException}. A direct call has no timeout, is not
+ * the {@linkplain ClusterLock#timeout default wait}, the call throws a {@link LockNotAcquiredException}. A direct call has no timeout, is not
  * retried, and does not appear in the history of the job.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})

@@ -3,14 +3,18 @@ package dev.baton.spring.intercept;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotationPredicates;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -26,6 +30,23 @@ public final class Annotated {
                 .filter(MergedAnnotationPredicates.firstRunOf(MergedAnnotation::getAggregateIndex))
                 .map(MergedAnnotation::synthesize)
                 .toList();
+    }
+
+    /** Returns whether a method or the class of its bean has an annotation, which need not be on the class path. */
+    public static boolean isPresent(Class<?> type, Method method, String annotation) {
+        return Stream.of(method, type)
+                .map(element -> MergedAnnotations.from(element, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY))
+                .anyMatch(annotations -> annotations.isPresent(annotation));
+    }
+
+    /** Returns the position of the parameter that a SpEL variable such as {@code id} or {@code p0} names, or -1. */
+    public static int parameterIndex(Method method, String variable) {
+        var names = new DefaultParameterNameDiscoverer().getParameterNames(method);
+        int named = names == null ? -1 : Arrays.asList(names).indexOf(variable);
+        return IntStream.range(0, method.getParameterCount())
+                .filter(i -> named < 0 ? variable.matches("[ap]" + i) : i == named)
+                .findFirst()
+                .orElse(-1);
     }
 
     /** Resolves the placeholders in an annotation attribute. */

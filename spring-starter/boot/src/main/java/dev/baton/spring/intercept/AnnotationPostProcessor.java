@@ -13,10 +13,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.aopalliance.intercept.MethodInterceptor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.Pointcut;
+import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
@@ -26,9 +25,7 @@ import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.DecoratingProxy;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
@@ -37,13 +34,13 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
 
 /**
- * Adds an interceptor ahead of a bean's other advice, and always ahead of the transaction interceptor. Only
+ * Adds an interceptor ahead of a bean's other advice, and always ahead of its transaction and cache advice. Only
  * {@code @Async}, method security, optionally Spring Modulith, and the advice that precedes them come earlier.
  */
 public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
-        implements SmartInitializingSingleton, ApplicationListener<ContextRefreshedEvent> {
-    private static final Logger LOG = LoggerFactory.getLogger(AnnotationPostProcessor.class);
+        implements SmartInitializingSingleton {
     private static final String SECURITY = "org.springframework.security.";
+    private static final String CACHE = "org.springframework.cache.";
     private static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             AnnotationPostProcessor.class.getClassLoader());
@@ -56,10 +53,13 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
     /** The classes that have passed the checks, which a prototype must not repeat for each instance. */
     private final Set<Class<?>> checked = ConcurrentHashMap.newKeySet();
 
+    /** The names of the beans that have the interceptor, even if a later post-processor hides it in another proxy. */
+    private final Set<String> intercepted = ConcurrentHashMap.newKeySet();
+
     /** Proxies that were handed out to resolve a circular reference, by bean name. */
     private final Map<String, Object> earlyProxies = new ConcurrentHashMap<>();
 
-    /** The packages whose advice runs before the interceptor, unless that would put it in the transaction. */
+    /** The packages whose advice runs before the interceptor, unless the transaction or cache advice precedes it. */
     private List<String> outerPackages = List.of(SECURITY);
 
     /**
@@ -160,7 +160,12 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
         }
         Object result = super.postProcessAfterInitialization(bean, beanName);
         if (result instanceof Advised proxy) {
-            moveIntoPlace(proxy);
+            moveIntoPlace(proxy, type);
+        }
+        if (lacksInterceptor(result)) {
+            refuseUnlessMock(beanName, result);
+        } else if (annotated.existIn(type) && beanName != null) { // a BeanFactory may pass no name
+            intercepted.add(beanName);
         }
         return result;
     }
@@ -169,20 +174,21 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
      * Moves the interceptor from the head of the chain to its place. Baton's other interceptors have moved there
      * before, so they keep their relative order.
      */
-    private void moveIntoPlace(Advised proxy) {
+    private void moveIntoPlace(Advised proxy, Class<?> type) {
         List<Advisor> chain = List.of(proxy.getAdvisors());
         if (chain.isEmpty() || chain.get(0) != advisor) {
             return;
         }
         int place = 0;
-        boolean inTransaction = false;
+        boolean tooLate = false;
         for (int i = 1; i < chain.size(); i++) {
             Advisor other = chain.get(i);
-            inTransaction |= HAS_TRANSACTIONS && other.getAdvice() instanceof TransactionInterceptor;
+            tooLate |= (HAS_TRANSACTIONS && other.getAdvice() instanceof TransactionInterceptor) || caches(other, type);
             // The interceptor must run on the method's thread, so it follows @Async. That advice is normally added
             // later, but @EnableAsync(order = ...) can change the order. It follows security, so that a caller without
-            // permission neither waits for a lock nor learns who holds it, unless that would put it in the transaction.
-            if (other instanceof AsyncAnnotationAdvisor || (isOuter(other) && !inTransaction)) {
+            // permission neither waits for a lock nor learns who holds it, unless a commit or an eviction would then
+            // follow the release.
+            if (other instanceof AsyncAnnotationAdvisor || (isOuter(other) && !tooLate)) {
                 place = i;
             }
         }
@@ -201,7 +207,19 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
         return outerPackages.stream().anyMatch(other.getAdvice().getClass().getName()::startsWith);
     }
 
-    /** Checks lazy and prototype beans, which would otherwise fail only when they are first used. */
+    /** Returns whether an advisor caches or evicts for one of the annotated methods. */
+    private boolean caches(Advisor other, Class<?> type) {
+        return other.getAdvice().getClass().getName().startsWith(CACHE)
+                && other instanceof PointcutAdvisor cache
+                && annotated.in(type).keySet().stream()
+                        .anyMatch(
+                                method -> cache.getPointcut().getMethodMatcher().matches(method, type));
+    }
+
+    /**
+     * Checks lazy and prototype beans, which would otherwise fail only when they are first used, and the singletons that
+     * this post-processor has never seen.
+     */
     @Override
     public void afterSingletonsInstantiated() {
         Annotated.beanTypes(beans).forEach((name, type) -> {
@@ -210,6 +228,12 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
                 check(type);
             }
         });
+        for (String name : beans.getSingletonNames()) {
+            Object bean = beans.getSingleton(name);
+            if (bean != null && !intercepted.contains(name) && lacksInterceptor(bean)) {
+                refuseUnlessMock(name, bean);
+            }
+        }
     }
 
     private void check(Class<?> type) {
@@ -222,31 +246,24 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
             ResultCheck.check(method, annotation);
             methods.accept(type, method);
         }
-        ProxyCheck.warnOfSelfInvocations(type, found, annotation);
+        SelfInvocations.check(beans, type, found, annotation);
         checked.add(type);
     }
 
-    /**
-     * Warns about beans that have annotated methods but no interceptor. Startup does not fail, because such a bean may be a test mock.
-     */
-    @Override
-    public void onApplicationEvent(ContextRefreshedEvent event) {
-        if (event.getApplicationContext().getAutowireCapableBeanFactory() != beans) {
-            return; // a child context
+    private void refuseUnlessMock(String name, Object bean) {
+        if (TestDoubles.isOne(beans, name, bean)) {
+            return;
         }
-        for (String name : beans.getSingletonNames()) {
-            Object bean = beans.getSingleton(name);
-            if (bean != null && lacksInterceptor(bean)) {
-                LOG.warn(
-                        "the bean {} has {}, so @{} has no effect on calls of its methods. This happens to"
-                                + " post-processors and their dependencies, objects that are registered as singletons,"
-                                + " and frozen, opaque or nested proxies. Move the methods to an ordinary bean, or"
-                                + " inject this one with @Lazy.",
-                        name,
-                        AopUtils.isAopProxy(bean) ? "a proxy without Baton's interceptor" : "no proxy",
-                        annotation.getSimpleName());
-            }
-        }
+        boolean proxy = AopUtils.isAopProxy(bean);
+        throw new BatonConfigurationException(
+                "@" + annotation.getSimpleName() + " on the bean " + name,
+                null,
+                "the bean has " + (proxy ? "a frozen, opaque or nested proxy" : "no proxy")
+                        + ", so the annotation would have no effect on calls of its methods",
+                proxy
+                        ? "Make the proxy's target a bean of its own, or move the methods to an ordinary bean."
+                        : "If a post-processor depends on the bean, inject it there with @Lazy. If the bean is a"
+                                + " post-processor or is registered as a singleton, move the methods to an ordinary bean.");
     }
 
     private boolean lacksInterceptor(Object bean) {

@@ -12,8 +12,9 @@ public interface CallLocks {
     /**
      * Invokes a method while holding the locks at the given paths.
      *
-     * @param timeout how long to wait for all locks together
+     * @param timeout how long to wait for all locks together; null for the default
      */
     @Nullable
-    Object invoke(GuardedCall call, List<String> paths, Duration timeout, LockOptions.Layout layout) throws Throwable;
+    Object invoke(GuardedCall call, List<String> paths, @Nullable Duration timeout, LockOptions.Layout layout)
+            throws Throwable;
 }

@@ -1,5 +1,8 @@
 package dev.baton.spring.intercept;
 
+import dev.baton.client.error.QuotaExceededException;
+import dev.baton.client.error.RequestTooLargeException;
+import dev.baton.client.error.ServerErrorException;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,14 @@ public final class ListenerLock {
                 : null;
     }
 
+    /** Returns whether waiting cannot help, as with an ACL. A quota has room again when other holders release their locks. */
+    private static boolean isHopeless(@Nullable Throwable cause) {
+        return cause instanceof RequestTooLargeException
+                || (cause instanceof ServerErrorException refused
+                        && !refused.retryable()
+                        && !(refused instanceof QuotaExceededException));
+    }
+
     /** One call of the listener. Confined to the consumer's thread. */
     public final class Delivery implements LeaseScope.Holder {
         private final long startNanos = System.nanoTime();
@@ -69,6 +80,9 @@ public final class ListenerLock {
 
         /** Reports that the call has failed because of a lock, which may also be one inside the method. */
         public void lockFailed(RuntimeException error) {
+            if (isHopeless(error.getCause())) {
+                return; // counts as a failed attempt, so that the item becomes a dead letter with this cause
+            }
             lockFailure = error;
             if (!started && !brief) {
                 long now = System.nanoTime();
@@ -76,7 +90,7 @@ public final class ListenerLock {
             }
         }
 
-        /** Returns why the listener's own lock has kept the method from starting, or null if it has not. */
+        /** Returns why the listener's own lock has kept the method from starting for now, or null if it has not. */
         public @Nullable RuntimeException refusal() {
             return started ? null : lockFailure;
         }

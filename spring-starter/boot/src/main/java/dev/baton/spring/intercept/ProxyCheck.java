@@ -5,7 +5,6 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,15 +75,15 @@ public final class ProxyCheck {
         }
     }
 
-    /** Logs the calls of annotated methods that bypass the proxy. */
-    static void warnOfSelfInvocations(Class<?> type, Set<Method> methods, Class<? extends Annotation> annotation) {
-        SelfInvocations.find(type, methods)
-                .forEach(call -> LOG.warn(
-                        "{}: a call from the same object bypasses the proxy, so @{} has no effect on it. Move"
-                                + " the annotated method to another bean{}.",
-                        call,
-                        annotation.getSimpleName(),
-                        annotation.getSimpleName().equals("ClusterLock") ? ", or lock in code with LockTemplate" : ""));
+    /** Rejects advice that runs inside a lock, and moves the method's work out of it. */
+    public static void checkWorkStaysInLock(Class<?> type, Method method, Class<? extends Annotation> annotation) {
+        if (Annotated.isPresent(type, method, "io.github.resilience4j.timelimiter.annotation.TimeLimiter")) {
+            throw Annotated.refusal(
+                    annotation,
+                    method,
+                    "Resilience4j's @TimeLimiter would release the lock while the work continues",
+                    "Put @TimeLimiter on the caller, in another bean. For a job, set the timeout of @ClusterScheduled.");
+        }
     }
 
     private static @Nullable String problemOf(Class<?> type, Method method) {

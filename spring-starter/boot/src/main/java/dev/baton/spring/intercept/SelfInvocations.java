@@ -1,163 +1,290 @@
 package dev.baton.spring.intercept;
 
+import dev.baton.spring.intercept.MethodBody.Call;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.asm.ClassReader;
-import org.springframework.asm.ClassVisitor;
-import org.springframework.asm.Handle;
-import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
 import org.springframework.asm.Type;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.BridgeMethodResolver;
-import org.springframework.util.ReflectionUtils;
+import org.springframework.core.NativeDetector;
+import org.springframework.util.ClassUtils;
 
 /**
- * Scans the bytecode of a class, its supertypes and their inner classes for self-invocations of annotated methods,
- * which bypass the proxy.
+ * Finds the calls that a bean makes to its own annotated methods, which bypass the proxy. From each method that others
+ * can call, it follows {@code this} through helpers, lambdas and nested classes. Such a call is harmless if the first
+ * method has the same lock.
+ *
+ * <p>A value is named after the slot in which that first method receives it, so that keys can be compared.
  */
-final class SelfInvocations extends ClassVisitor {
+final class SelfInvocations {
     private static final Logger LOG = LoggerFactory.getLogger(SelfInvocations.class);
+    private static final String THIS = Origins.ofSlot(0);
+    private static final String PERHAPS_THIS = DeclaredLock.UNKNOWN + "0";
+    private static final Pattern LOCKS_IN_CODE =
+            Pattern.compile("^dev/baton/(spring/lock/LockTemplate|recipes/(lock|leader)/)|LockRegistry\\.");
+    private static final Pattern STARTS_THREADS =
+            Pattern.compile("(Executor|ExecutorService|Scheduler)\\.|Async\\(|Thread\\.<init>|\\.launch[$(]");
 
+    private final ConfigurableBeanFactory beans;
     private final Class<?> type;
-    private final Set<String> annotated;
-    private final Set<String> found;
+    private final Class<? extends Annotation> annotation;
+    private final Map<String, Method> annotated = new HashMap<>();
 
-    /** The internal name of the class to read: the type itself or one of its inner classes. */
-    private final String scanned;
+    /** The bean's class and its supertypes by internal name, in the order in which they override each other. */
+    private final Map<String, Class<?>> supertypes = new LinkedHashMap<>();
 
-    private SelfInvocations(Class<?> type, String scanned, Set<String> annotated, Set<String> found) {
-        super(Opcodes.ASM9);
+    private final Map<String, Map<String, MethodBody>> classes = new HashMap<>();
+    private final Set<List<Object>> visited = new HashSet<>();
+    private final Set<MethodBody> reached = new HashSet<>();
+    private final Map<String, Method> certain = new TreeMap<>();
+    private final Set<String> doubtful = new TreeSet<>();
+    private boolean unreadable;
+
+    /**
+     * The method at which a chain of calls starts.
+     *
+     * @param mayHaveMore whether the chain may hold locks that no annotation shows
+     * @param mayHaveLess whether the chain may have moved to a thread without the locks
+     */
+    private record Entry(MethodBody method, List<DeclaredLock> locks, boolean mayHaveMore, boolean mayHaveLess) {}
+
+    private SelfInvocations(ConfigurableBeanFactory beans, Class<?> type, Class<? extends Annotation> annotation) {
+        this.beans = beans;
         this.type = type;
-        this.scanned = scanned;
-        this.annotated = annotated;
-        this.found = found;
+        this.annotation = annotation;
     }
 
-    /** Returns the self-invocations, each formatted as {@code Type.caller calls method}. */
-    static Set<String> find(Class<?> type, Set<Method> methods) {
-        Set<String> annotated = new HashSet<>();
-        // A generic supertype calls the method through its bridge method, which has a different descriptor.
-        ReflectionUtils.doWithMethods(
-                type,
-                method -> annotated.add(method.getName() + Type.getMethodDescriptor(method)),
-                method -> methods.contains(BridgeMethodResolver.findBridgedMethod(method)));
-        methods.forEach(method -> annotated.add(method.getName() + Type.getMethodDescriptor(method)));
-        Set<String> found = new TreeSet<>();
-        scan(type, annotated, found);
-        return found;
+    /** Refuses a class that certainly bypasses one of the given methods' annotations, and warns if it may. */
+    static void check(
+            ConfigurableBeanFactory beans, Class<?> type, Set<Method> methods, Class<? extends Annotation> annotation) {
+        // A native image has no class files. The application's tests on the JVM make the check.
+        if (!NativeDetector.inNativeImage()) {
+            new SelfInvocations(beans, type, annotation).check(methods);
+        }
     }
 
-    private static void scan(@Nullable Class<?> type, Set<String> annotated, Set<String> found) {
-        if (type == null
-                || type == Object.class
-                || (type.isInterface() && type.getName().startsWith("java."))) {
+    private void check(Set<Method> methods) {
+        for (Method method : methods) {
+            Method declared = BridgeMethodResolver.findBridgedMethod(method);
+            annotated.put(declared.getName() + Type.getMethodDescriptor(declared), declared);
+        }
+        for (Class<?> next = type; next != null && next != Object.class; next = next.getSuperclass()) {
+            if (!next.getName().matches(".*\\$(\\$SpringCGLIB|MockitoMock)\\$.*")) {
+                supertypes.put(Type.getInternalName(next), next);
+            }
+        }
+        ClassUtils.getAllInterfacesForClassAsSet(type).forEach(this::addInterface);
+        supertypes.keySet().stream()
+                .flatMap(name -> methodsOf(name).values().stream())
+                .filter(this::isEntry)
+                .sorted(Comparator.comparing((MethodBody method) -> !isExposed(method))
+                        .thenComparing(method -> method.is(Opcodes.ACC_PRIVATE)))
+                .forEachOrdered(this::start);
+        String remedy = "Call the method through the proxy, for example by injecting the bean into itself with @Lazy,"
+                + " or move it to another bean. To lock in code, use LockTemplate. If the caller needs no lock of its"
+                + " own, let both call a private method without the annotation.";
+        if (!certain.isEmpty() && !unreadable) {
+            throw Annotated.refusal(
+                    annotation,
+                    certain.values().iterator().next(),
+                    "a call from the same object bypasses the annotation: " + String.join(", ", certain.keySet()),
+                    remedy);
+        }
+        doubtful.addAll(certain.keySet());
+        doubtful.forEach(call -> LOG.warn(
+                "{}, which may bypass @{}: a call from the same object does not pass the proxy. {}",
+                call,
+                annotation.getSimpleName(),
+                remedy));
+    }
+
+    private void addInterface(Class<?> added) {
+        if (!added.getName().startsWith("java.")) {
+            // An interface follows all those that extend it.
+            supertypes.remove(Type.getInternalName(added));
+            supertypes.put(Type.getInternalName(added), added);
+            List.of(added.getInterfaces()).forEach(this::addInterface);
+        }
+    }
+
+    /** Returns the methods of a supertype or of a class that is nested in one, and none for any other class. */
+    private Map<String, MethodBody> methodsOf(String name) {
+        return classes.computeIfAbsent(
+                name,
+                absent -> supertypes.entrySet().stream()
+                        .filter(outer -> name.equals(outer.getKey()) || name.startsWith(outer.getKey() + "$"))
+                        .findFirst()
+                        .map(outer -> read(outer.getValue(), name))
+                        .orElse(Map.of()));
+    }
+
+    private Map<String, MethodBody> read(Class<?> neighbor, String name) {
+        try (InputStream in = neighbor.getResourceAsStream("/" + name + ".class")) {
+            return MethodBody.readAll(in);
+        } catch (IOException | RuntimeException e) { // ASM reports what it does not support with unchecked exceptions
+            unreadable = true;
+            LOG.warn(
+                    "cannot read the class {} ({}), so check yourself that {} does not call its own methods with @{}",
+                    name.replace('/', '.'),
+                    e.toString(),
+                    type.getName(),
+                    annotation.getSimpleName());
+            return Map.of();
+        }
+    }
+
+    /** Returns the method that a call on the bean runs. */
+    private @Nullable MethodBody resolve(int opcode, String owner, String signature) {
+        MethodBody own = methodsOf(owner).get(signature);
+        boolean virtual = opcode == Opcodes.INVOKEVIRTUAL || opcode == Opcodes.INVOKEINTERFACE;
+        if (own != null && (!virtual || own.is(Opcodes.ACC_PRIVATE) || signature.startsWith("<init>"))) {
+            return own;
+        }
+        return supertypes.keySet().stream()
+                .dropWhile(name -> !virtual && !name.equals(owner))
+                .map(name -> methodsOf(name).get(signature))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private boolean isEntry(MethodBody method) {
+        // Nearly every functional interface has combinators such as andThen, and few beans use them.
+        boolean combinator = method.signature().endsWith(")L" + method.owner() + ";")
+                && Objects.requireNonNull(supertypes.get(method.owner())).isInterface();
+        return !combinator
+                && !method.is(Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC | Opcodes.ACC_BRIDGE)
+                && method.equals(resolve(Opcodes.INVOKEVIRTUAL, method.owner(), method.signature()));
+    }
+
+    private boolean isExposed(MethodBody method) {
+        return method.is(Opcodes.ACC_PUBLIC) || annotated.containsKey(method.signature());
+    }
+
+    private void start(MethodBody method) {
+        // A helper runs under the locks of its callers, unless a neighbor in its package calls it too. A method that
+        // the bean does not call may be a callback, whatever its visibility.
+        boolean helper = !isExposed(method) && reached.contains(method);
+        if (!helper || !method.is(Opcodes.ACC_PRIVATE | Opcodes.ACC_PROTECTED)) {
+            String descriptor = method.signature().substring(method.name().length());
+            List<String> slots = IntStream.range(0, Origins.slots(descriptor, false))
+                    .mapToObj(Origins::ofSlot)
+                    .toList();
+            follow(method, bind(slots), new Entry(method, locksOf(method.signature(), slots), helper, false));
+        }
+    }
+
+    private List<DeclaredLock> locksOf(String signature, List<String> slots) {
+        Method method = annotated.get(signature);
+        return method == null ? List.of() : DeclaredLock.of(beans, method, annotation, slots);
+    }
+
+    private static Map<String, String> bind(List<String> operands) {
+        return IntStream.range(0, operands.size()).boxed().collect(Collectors.toMap(Origins::ofSlot, operands::get));
+    }
+
+    private static String valueOf(String origin, Map<String, String> values) {
+        Set<String> possible = Origins.alternatives(origin).stream()
+                .map(one -> values.getOrDefault(one, DeclaredLock.UNKNOWN))
+                .collect(Collectors.toSet());
+        if (possible.size() == 1) {
+            return possible.iterator().next();
+        }
+        return possible.stream().anyMatch(SelfInvocations::mayBeThis) ? PERHAPS_THIS : DeclaredLock.UNKNOWN;
+    }
+
+    private static boolean mayBeThis(String value) {
+        return value.equals(THIS) || value.equals(PERHAPS_THIS);
+    }
+
+    private static boolean calls(MethodBody method, Pattern callee) {
+        return method.calls().stream()
+                .anyMatch(call ->
+                        callee.matcher(call.owner() + "." + call.signature()).find());
+    }
+
+    /** Examines the calls in a method, given the values of its slots and of the fields of nested objects, by origin. */
+    private void follow(MethodBody method, Map<String, String> values, Entry start) {
+        if (values.values().stream().noneMatch(SelfInvocations::mayBeThis)
+                || !visited.add(List.of(method, values, start))) {
             return;
         }
-        new SelfInvocations(type, Type.getInternalName(type), annotated, found).read();
-        scan(type.getSuperclass(), annotated, found);
-        for (Class<?> implemented : type.getInterfaces()) {
-            scan(implemented, annotated, found);
-        }
-    }
-
-    private void read() {
-        try (InputStream in = type.getResourceAsStream("/" + scanned + ".class")) {
-            if (in != null) {
-                new ClassReader(in).accept(this, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
-            }
-        } catch (IOException | IllegalArgumentException e) {
-            // ASM throws an unchecked exception if it does not support the class file version.
-            LOG.debug("cannot read the bytecode of a class class={}", type.getName(), e);
-        }
-    }
-
-    /**
-     * Scans inner classes too, because Kotlin compiles each suspending lambda, such as a {@code withContext} block, to
-     * one.
-     */
-    @Override
-    public void visitInnerClass(String name, @Nullable String outerName, @Nullable String innerName, int access) {
-        if (name.startsWith(scanned + "$")) {
-            new SelfInvocations(type, name, annotated, found).read();
-        }
-    }
-
-    @Override
-    public @Nullable MethodVisitor visitMethod(
-            int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
-        // Skip an interface's static and synthetic methods. They are helpers and the lambdas of combinators such as
-        // andThen, which are rarely used.
-        if (type.isInterface() && (access & (Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC)) != 0) {
-            return null;
-        }
-        // Skip bridge methods and Kotlin's default-argument methods, which only forward a call that goes through the
-        // proxy.
-        return (access & Opcodes.ACC_BRIDGE) != 0 || name.endsWith("$default") ? null : new Caller(name);
-    }
-
-    /**
-     * Collects the self-invocations in one method. A method that also uses another reference of the bean's type is not
-     * reported, because its calls may go through the proxy.
-     */
-    private final class Caller extends MethodVisitor {
-        private final String caller;
-        private final Set<String> calls = new TreeSet<>();
-        private boolean hasOtherReference;
-        private boolean hasThis = scanned.equals(Type.getInternalName(type));
-
-        Caller(String caller) {
-            super(Opcodes.ASM9);
-            this.caller = caller;
-        }
-
-        @Override
-        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean ofInterface) {
-            // Ignore an override that calls its own super method, because it has already been intercepted. Kotlin may
-            // add a suffix to the caller's name.
-            boolean callsSuper = opcode == Opcodes.INVOKESPECIAL && !(caller + "$").startsWith(name + "$");
-            if ((callsSuper || owner.equals(Type.getInternalName(type))) && annotated.contains(name + descriptor)) {
-                String inner = scanned.substring(type.getName().length());
-                calls.add(type.getSimpleName() + inner + "." + caller + " calls " + name);
-            }
-        }
-
-        /** Finds method references, such as {@code this::ship}. */
-        @Override
-        public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-            for (Object argument : arguments) {
-                if (argument instanceof Handle target) {
-                    visitMethodInsn(
-                            Opcodes.INVOKEVIRTUAL, target.getOwner(), target.getName(), target.getDesc(), false);
+        reached.add(method);
+        boolean more = start.mayHaveMore() || calls(method, LOCKS_IN_CODE);
+        boolean threads = calls(method, STARTS_THREADS);
+        for (Call call : method.calls()) {
+            List<String> operands = call.operands().stream()
+                    .map(origin -> valueOf(origin, values))
+                    .toList();
+            boolean onBean = call.opcode() != Opcodes.INVOKESTATIC && !operands.isEmpty() && mayBeThis(operands.get(0));
+            boolean creates = !onBean && !call.lambda() && call.signature().startsWith("<init>");
+            boolean less = start.mayHaveLess() || (threads && (creates || call.lambda()));
+            Entry entry = new Entry(start.method(), start.locks(), more, less);
+            // An override that calls its super method has been intercepted already.
+            boolean toSuper = call.opcode() == Opcodes.INVOKESPECIAL
+                    && !entry.locks().isEmpty()
+                    && call.signature().startsWith(entry.method().name() + "(");
+            Method target = annotated.get(call.signature());
+            if (onBean && !toSuper && target != null) {
+                judge(entry, target, locksOf(call.signature(), operands), operands.get(0));
+            } else if (creates) {
+                followObject(call, operands, values, entry);
+            } else if (onBean || call.opcode() == Opcodes.INVOKESTATIC) {
+                MethodBody callee = resolve(call.opcode(), call.owner(), call.signature());
+                if (callee != null) {
+                    follow(callee, bind(operands), entry);
                 }
             }
         }
+    }
 
-        @Override
-        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-            if (descriptor.equals(Type.getDescriptor(type))) {
-                boolean enclosingInstance = name.startsWith("this$");
-                hasThis |= enclosingInstance;
-                hasOtherReference |= !enclosingInstance;
-            }
+    /** Follows all methods of a new nested object, such as an anonymous class or a suspending lambda in Kotlin. */
+    private void followObject(Call creation, List<String> operands, Map<String, String> values, Entry entry) {
+        MethodBody constructor = methodsOf(creation.owner()).get(creation.signature());
+        if (constructor == null) {
+            return;
         }
+        Map<String, String> fields = new HashMap<>(values);
+        fields.keySet().removeIf(DeclaredLock::isSlot);
+        Map<String, String> arguments = bind(operands);
+        constructor.assignments().forEach((field, origin) -> fields.put(field, valueOf(origin, arguments)));
+        // The superclass of a bound function reference in Kotlin keeps the receiver in this field.
+        fields.putIfAbsent(Origins.ofField(creation.owner(), "receiver"), valueOf(Origins.ofSlot(1), arguments));
+        methodsOf(creation.owner()).values().forEach(method -> follow(method, fields, entry));
+    }
 
-        @Override
-        public void visitTypeInsn(int opcode, String name) {
-            hasOtherReference |= name.equals(Type.getInternalName(type));
+    private void judge(Entry entry, Method target, List<DeclaredLock> needed, String receiver) {
+        if (!entry.mayHaveLess() && needed.stream().allMatch(lock -> lock.isAmong(entry.locks()))) {
+            return;
         }
-
-        @Override
-        public void visitEnd() {
-            if (hasThis && !hasOtherReference) {
-                found.addAll(calls);
-            }
+        String caller =
+                Objects.requireNonNull(supertypes.get(entry.method().owner())).getSimpleName();
+        String call = caller + "." + entry.method().name() + " calls " + target.getName();
+        if (!receiver.equals(THIS)
+                || entry.mayHaveMore()
+                || needed.stream().allMatch(lock -> lock.mayBeAmong(entry.locks()))) {
+            doubtful.add(call);
+        } else {
+            certain.put(call, target);
         }
     }
 }

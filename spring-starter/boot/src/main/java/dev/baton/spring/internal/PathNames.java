@@ -1,11 +1,12 @@
 package dev.baton.spring.internal;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
+import java.util.HexFormat;
 
 /** Converts arbitrary text to znode names. */
 public final class PathNames {
     private static final String PLAIN = "-_.~:@+=,";
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private PathNames() {}
 
@@ -24,7 +25,7 @@ public final class PathNames {
             if (plain && !onlyDots) {
                 name.append(c);
             } else {
-                name.append(String.format(Locale.ROOT, "%%%02X", b & 0xff));
+                name.append('%').append(HEX.toHexDigits(b));
             }
         }
         return name.toString();

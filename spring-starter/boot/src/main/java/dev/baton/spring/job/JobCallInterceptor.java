@@ -8,7 +8,6 @@ import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.intercept.ReactiveCalls;
 import dev.baton.spring.intercept.ResultCheck;
-import java.time.Duration;
 import java.util.function.Predicate;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -20,12 +19,6 @@ import org.springframework.core.ReactiveAdapter;
  * The scheduler calls the method through the same proxy, and already holds that lock.
  */
 final class JobCallInterceptor implements MethodInterceptor {
-    /**
-     * How long a direct call waits for the job's lock, the same as the default of {@link ClusterLock}. With zero, the
-     * call would fail whenever an instance briefly holds the lock to check whether a run is due.
-     */
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
     private final ClusterJobs jobs;
     private final CallLocks locks;
 
@@ -51,6 +44,9 @@ final class JobCallInterceptor implements MethodInterceptor {
     }
 
     private @Nullable Object lock(GuardedCall call) throws Throwable {
-        return locks.invoke(call, jobs.lockPathsOf(call), TIMEOUT, LockOptions.Layout.CURATOR);
+        // Wait as long as for any other lock. With zero, the call would fail whenever an instance briefly holds the
+        // lock
+        // to check whether a run is due.
+        return locks.invoke(call, jobs.lockPathsOf(call), /* timeout= */ null, LockOptions.Layout.CURATOR);
     }
 }

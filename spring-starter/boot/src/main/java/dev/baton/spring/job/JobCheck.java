@@ -5,6 +5,7 @@ import dev.baton.spring.annotation.ClusterScheduled;
 import dev.baton.spring.annotation.LeaderOnly;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Annotated;
+import dev.baton.spring.intercept.ProxyCheck;
 import dev.baton.spring.intercept.ResultCheck;
 import dev.baton.spring.transaction.ListenerCheck;
 import java.lang.reflect.Method;
@@ -59,6 +60,7 @@ final class JobCheck {
                     "the method is cacheable, so a cache hit would skip the work and still count as a successful run",
                     "Remove @Cacheable, or move the job to a class without it. To refresh a cache, use @CachePut.");
         }
+        ProxyCheck.checkWorkStaysInLock(type, method, ClusterScheduled.class);
         ListenerCheck.check(beans, ClusterScheduled.class, type, method);
     }
 

@@ -7,6 +7,7 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Annotated;
 import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.ListenerLock;
+import dev.baton.spring.intercept.ProxyCheck;
 import dev.baton.spring.internal.AttributeCheck;
 import dev.baton.spring.transaction.Fences;
 import dev.baton.spring.transaction.ListenerCheck;
@@ -15,11 +16,11 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ import org.springframework.expression.Expression;
 import org.springframework.expression.ParseException;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.VariableReference;
-import org.springframework.util.ObjectUtils;
+import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.util.StringValueResolver;
 
 /** Derives the locks of a call from its {@link ClusterLock} and its arguments. Thread-safe. */
@@ -66,6 +67,7 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
         OpenInView.requireExplicit(beans);
         Fences.require(beans);
         ListenerCheck.check(beans, ClusterLock.class, type, method);
+        ProxyCheck.checkWorkStaysInLock(type, method, ClusterLock.class);
         ClusterLock lock = annotationOf(method);
         name(lock, method);
         timeout(method, beans::resolveEmbeddedValue);
@@ -84,6 +86,14 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
                         "Refer to a parameter with #, for example #id.");
             }
         }
+        int parameter = Annotated.parameterIndex(method, lock.key().strip().replaceFirst("^#", ""));
+        if (parameter >= 0 && Collection.class.isAssignableFrom(method.getParameterTypes()[parameter])) {
+            throw Annotated.refusal(
+                    ClusterLock.class,
+                    method,
+                    "the key " + lock.key() + " is a collection",
+                    LockKeys.COLLECTION_REMEDY);
+        }
     }
 
     private static List<String> expressionsOf(ClusterLock lock) {
@@ -94,11 +104,8 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
     private void checkVariables(SpelNode node, Method method) {
         if (node instanceof VariableReference) {
             String variable = node.toStringAST().substring(1);
-            var parameters = getParameterNameDiscoverer().getParameterNames(method);
-            boolean known = variable.matches("root|this")
-                    || ObjectUtils.containsElement(parameters, variable)
-                    || IntStream.range(0, method.getParameterCount()).anyMatch(i -> variable.matches("[ap]" + i));
-            if (!known) {
+            if (!variable.matches("root|this") && Annotated.parameterIndex(method, variable) < 0) {
+                var parameters = getParameterNameDiscoverer().getParameterNames(method);
                 throw new IllegalArgumentException(
                         parameters == null
                                 ? "the parameter names are not available; compile with -parameters, or use #p0 for the"
@@ -128,11 +135,15 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
         annotations.keySet().forEach(method -> timeout(method, resolver));
     }
 
-    private Duration timeout(Method method, StringValueResolver resolver) {
+    /** Returns null if the annotation sets no timeout. */
+    private @Nullable Duration timeout(Method method, StringValueResolver resolver) {
         String text = annotationOf(method).timeout();
         try {
-            Duration timeout =
-                    DurationStyle.detectAndParse(Objects.requireNonNullElse(resolver.resolveStringValue(text), ""));
+            String resolved = resolver.resolveStringValue(text);
+            if (resolved == null || resolved.isEmpty()) {
+                return null;
+            }
+            Duration timeout = DurationStyle.detectAndParse(resolved);
             if (timeout.isNegative()) {
                 throw new IllegalArgumentException("it must not be negative");
             }
@@ -163,8 +174,9 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
         if (delivery == null) {
             return locks.invoke(call, paths, timeout, properties.layout());
         }
+        Duration limit = delivery.limit(Objects.requireNonNullElse(timeout, DefaultTimeout.WITH_CALLER));
         try {
-            return locks.invoke(delivery.track(call), paths, delivery.limit(timeout), properties.layout());
+            return locks.invoke(delivery.track(call), paths, limit, properties.layout());
         } catch (LockNotAcquiredException | LockLostException e) { // one lock can be lost during the wait for the next
             delivery.lockFailed(e);
             throw e;
@@ -183,9 +195,13 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
         List<String> keys = new ArrayList<>();
         for (String expression : expressionsOf(lock)) {
             try {
-                Object value = getExpression(expressions, new AnnotatedElementKey(method, call.type()), expression)
-                        .getValue(context);
-                keys.addAll(lock.key().isEmpty() ? LockKeys.textsOf(value) : List.of(LockKeys.textOf(value)));
+                var parsed = (SpelExpression)
+                        getExpression(expressions, new AnnotatedElementKey(method, call.type()), expression);
+                Object value = parsed.getValue(context);
+                keys.addAll(
+                        lock.key().isEmpty()
+                                ? LockKeys.textsOf(value)
+                                : List.of(LockKeys.textOf(value, parsed.getAST())));
             } catch (IllegalArgumentException | EvaluationException e) {
                 throw new IllegalArgumentException(
                         "the key " + expression + " of @ClusterLock on " + call.describe() + " is invalid: "

@@ -17,6 +17,9 @@ public enum KeyMapping {
      */
     VERBATIM;
 
+    /** Even if each character is encoded as nine, a request has room for several paths with this limit. */
+    private static final int KEY_CHARS_MAX = 10_000;
+
     /**
      * Returns the default mapping for the given root: {@link #VERBATIM} for the root of Spring Integration's
      * {@code ZookeeperLockRegistry}, and {@link #ENCODED} for any other.
@@ -30,12 +33,21 @@ public enum KeyMapping {
     /**
      * Returns the path for a key below a root.
      *
-     * @throws IllegalArgumentException if the key is empty
+     * @throws IllegalArgumentException if the key is empty, or has more than 10,000 characters
      */
     public String pathOf(String root, String key) {
+        return PathNames.child(root, this == VERBATIM ? checked(key) : PathNames.encode(checked(key)));
+    }
+
+    static String checked(String key) {
         if (key.isEmpty()) {
             throw new IllegalArgumentException("the lock key is empty. Use a key whose toString() is not empty.");
         }
-        return PathNames.child(root, this == VERBATIM ? key : PathNames.encode(key));
+        if (key.length() > KEY_CHARS_MAX) {
+            throw new IllegalArgumentException("the lock " + PathNames.encode(key.substring(0, 40)) + "... has "
+                    + key.length() + " characters in its name and key, but the limit is " + KEY_CHARS_MAX
+                    + ". Use an id or a hash as the key.");
+        }
+        return key;
     }
 }

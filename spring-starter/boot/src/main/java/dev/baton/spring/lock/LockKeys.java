@@ -16,7 +16,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.InlineList;
+import org.springframework.expression.spel.ast.Ternary;
 import org.springframework.util.ObjectUtils;
 
 /**
@@ -24,6 +28,10 @@ import org.springframework.util.ObjectUtils;
  * the same data in every call and on every instance are allowed. Otherwise each caller would get its own lock.
  */
 final class LockKeys {
+    static final String COLLECTION_REMEDY =
+            "To lock each element of a collection, use keys instead of key. For one lock"
+                    + " on several values, write them out, as in {#country, #phone}.";
+
     private static final Set<Class<?>> VALUE_TYPES = Set.of(
             Character.class,
             Byte.class,
@@ -63,9 +71,34 @@ final class LockKeys {
             return key.toString();
         }
         throw new IllegalArgumentException(key.getClass().getTypeName()
-                + " is not allowed in a key. Use text, a whole number, a UUID, an enum, a java.time value without a"
-                + " zone, or a list of these. To use the value inside an object, write for example #id.value,"
+                + " is not allowed in a key. Use text, a whole number, a UUID, an enum, or a java.time value without a"
+                + " zone. To use the value inside an object, write for example #id.value,"
                 + " or id.value() in code.");
+    }
+
+    /**
+     * Returns the text of a key that an expression has produced. A list from elsewhere is refused, because its author
+     * may expect {@code [a, b]} to exclude {@code [b, a]} or {@code [b, c]}.
+     */
+    static String textOf(@Nullable Object key, SpelNode expression) {
+        if (!listsAreWrittenOut(key, expression)) {
+            throw new IllegalArgumentException("the key is or contains a collection. " + COLLECTION_REMEDY);
+        }
+        return textOf(key);
+    }
+
+    private static boolean listsAreWrittenOut(@Nullable Object key, SpelNode node) {
+        if (!(key instanceof Collection<?> parts)) {
+            return true;
+        }
+        IntStream children = IntStream.range(0, node.getChildCount());
+        if (node instanceof InlineList) {
+            return parts instanceof List<?> list
+                    && list.size() == node.getChildCount()
+                    && children.allMatch(i -> listsAreWrittenOut(list.get(i), node.getChild(i)));
+        }
+        // The value does not tell which branch was taken, as in: #a < #b ? {#a, #b} : {#b, #a}
+        return node instanceof Ternary && children.anyMatch(i -> listsAreWrittenOut(key, node.getChild(i)));
     }
 
     /** Returns the texts for one expression of {@code keys}: one for each element of a collection or an array. */

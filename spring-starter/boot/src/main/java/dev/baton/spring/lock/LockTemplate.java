@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  *       call inside a transaction fails with an {@link IllegalStateException}, unless that transaction is a read-write
  *       one that began under the same lock. In a web application with JPA, calls fail unless
  *       {@code spring.jpa.open-in-view} is set; set it to {@code false}.
- *   <li><b>Lock not acquired:</b> after ten seconds or {@linkplain #withTimeout another timeout}, the call throws a
- *       {@link LockNotAcquiredException} without running the task.
+ *   <li><b>Lock not acquired:</b> after ten seconds, two session timeouts in a job, or
+ *       {@linkplain #withTimeout another timeout}, the call throws a {@link LockNotAcquiredException} without running the task.
  *   <li><b>Lock lost:</b> the task's transaction rolls back, and the call throws a
  *       {@link dev.baton.recipes.LockLostException}. The task is not interrupted.
  *   <li><b>Threads:</b> the calling thread waits for the lock and runs the task, which can get its fencing token from
@@ -46,7 +46,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public class LockTemplate {
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
     private static final Keys NO_KEY = new Keys(List.of(""));
 
     private final Locker locker;
@@ -55,7 +54,7 @@ public class LockTemplate {
     /** Runs a task while holding the locks with the given registry keys, such as {@code orders:7}. */
     interface Locker {
         @Nullable
-        Object invoke(List<String> locks, Duration timeout, LeaseScope.Call task) throws Throwable;
+        Object invoke(List<String> locks, @Nullable Duration timeout, LeaseScope.Call task) throws Throwable;
     }
 
     /**
@@ -125,7 +124,7 @@ public class LockTemplate {
      */
     public <T extends @Nullable Object, E extends Exception> T callChecked(
             String name, Object key, CheckedTask<T, E> task) throws E {
-        return this.<T, E>invoke(name, key, DEFAULT_TIMEOUT, () -> {
+        return this.<T, E>invoke(name, key, timeout, () -> {
             T result = task.call();
             if (!(result instanceof CompletionStage)) {
                 ResultCheck.checkValue(
@@ -145,7 +144,7 @@ public class LockTemplate {
 
     /** Runs a task under the lock for a key. */
     public void run(String name, Object key, Runnable task) {
-        invoke(name, key, DEFAULT_TIMEOUT, () -> {
+        invoke(name, key, timeout, () -> {
             task.run();
             return null;
         });
@@ -166,7 +165,7 @@ public class LockTemplate {
     public boolean tryRun(String name, Object key, Runnable task) {
         AtomicBoolean started = new AtomicBoolean();
         try {
-            invoke(name, key, Duration.ZERO, () -> {
+            invoke(name, key, Objects.requireNonNullElse(timeout, Duration.ZERO), () -> {
                 started.set(true);
                 task.run();
                 return null;
@@ -186,10 +185,10 @@ public class LockTemplate {
 
     @SuppressWarnings({"unchecked", "NullAway", "TypeParameterUnusedInFormals"}) // T and E are those of the task
     private <T extends @Nullable Object, E extends Throwable> T invoke(
-            String name, Object key, Duration defaultTimeout, LeaseScope.Call task) throws E {
+            String name, Object key, @Nullable Duration limit, LeaseScope.Call task) throws E {
         List<String> locks = locksOf(name, key);
         try {
-            return (T) locker.invoke(locks, Objects.requireNonNullElse(timeout, defaultTimeout), task);
+            return (T) locker.invoke(locks, limit, task);
         } catch (Throwable e) {
             throw (E) e;
         }
@@ -207,6 +206,6 @@ public class LockTemplate {
                     + " element, pass LockTemplate.keys(collection). For one lock on a pair, pass a + \":\" + b.");
         }
         List<String> suffixes = key instanceof Keys keys ? keys.suffixes() : List.of(":" + LockKeys.textOf(key));
-        return suffixes.stream().map(name::concat).toList();
+        return suffixes.stream().map(name::concat).map(KeyMapping::checked).toList();
     }
 }

@@ -40,6 +40,7 @@ final class LockedCalls implements CallLocks, RecipeSource {
     private final BeanFactory factory;
     private final LockObservations observations;
     private final ActiveLocks active = new ActiveLocks();
+    private final DefaultTimeout defaultTimeout = new DefaultTimeout();
 
     /** Released locks whose znodes are still being deleted, by path. */
     private final Map<String, CompletableFuture<Void>> deletions = new ConcurrentHashMap<>();
@@ -56,12 +57,13 @@ final class LockedCalls implements CallLocks, RecipeSource {
     }
 
     @Override
-    public @Nullable Object invoke(GuardedCall call, List<String> paths, Duration timeout, LockOptions.Layout layout)
+    public @Nullable Object invoke(
+            GuardedCall call, List<String> paths, @Nullable Duration timeout, LockOptions.Layout layout)
             throws Throwable {
         if (paths.isEmpty()) {
             return call.proceed();
         }
-        LockRequest request = request(call.describe(), paths, timeout, layout);
+        LockRequest request = request(call, paths, timeout, layout);
         if (!call.isReactive()) {
             Class<?> type = call.method().getReturnType();
             return invokeOnThisThread(request, CallKind.CLUSTER_LOCK, TransactionState.checkedFor(call), type, () -> {
@@ -81,7 +83,7 @@ final class LockedCalls implements CallLocks, RecipeSource {
 
     /** Runs a task of {@link LockTemplate}, which has no signature or annotations to read. */
     @Nullable
-    Object invokeTask(LeaseScope.Call task, List<String> paths, Duration timeout, LockOptions.Layout layout)
+    Object invokeTask(LeaseScope.Call task, List<String> paths, @Nullable Duration timeout, LockOptions.Layout layout)
             throws Throwable {
         if (!openInViewChecked) {
             checkOpenInView();
@@ -89,7 +91,7 @@ final class LockedCalls implements CallLocks, RecipeSource {
         if (paths.isEmpty()) {
             return task.run();
         }
-        LockRequest request = request("the task", paths, timeout, layout);
+        LockRequest request = request(null, paths, timeout, layout);
         TransactionState transaction = TransactionState.outsideTests();
         request.check(CallKind.NESTED_TASK, transaction, request.paths().get(0));
         return invokeOnThisThread(request, CallKind.TASK, transaction, null, task);
@@ -106,7 +108,9 @@ final class LockedCalls implements CallLocks, RecipeSource {
         }
     }
 
-    private LockRequest request(String subject, List<String> paths, Duration timeout, LockOptions.Layout layout) {
+    /** Returns the request for a call, which is null for a task. */
+    private LockRequest request(
+            @Nullable GuardedCall call, List<String> paths, @Nullable Duration timeout, LockOptions.Layout layout) {
         Beans found = beans;
         if (found == null) {
             found = findBeans(); // without a lock, which could deadlock with the bean factory's during startup
@@ -115,7 +119,11 @@ final class LockedCalls implements CallLocks, RecipeSource {
         // All callers acquire in the same order, so they cannot deadlock.
         List<String> ordered = List.copyOf(new TreeSet<>(paths));
         return new LockRequest(
-                subject, found.client(), ordered, timeout, found.options().withLayout(layout));
+                call == null ? "the task" : call.describe(),
+                found.client(),
+                ordered,
+                timeout != null ? timeout : defaultTimeout.of(call, found.client()),
+                found.options().withLayout(layout));
     }
 
     private Beans findBeans() {

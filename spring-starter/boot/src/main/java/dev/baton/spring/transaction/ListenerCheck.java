@@ -38,7 +38,7 @@ public final class ListenerCheck {
                     method,
                     "a @TransactionalEventListener runs while the ended transaction is still bound to the thread, so the"
                             + " lock would be refused, and each event dropped",
-                    "Make the listener @Async, with a long timeout for the lock, or give it a transaction with"
+                    "Make the listener @Async, or give it a transaction with"
                             + " REQUIRES_NEW. If the lock does not guard the transaction's data, add"
                             + " @Transactional(propagation = NOT_SUPPORTED). If the publisher holds the lock, remove @"
                             + annotation.getSimpleName() + ".");

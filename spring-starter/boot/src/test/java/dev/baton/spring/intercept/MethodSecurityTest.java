@@ -20,6 +20,7 @@ import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.testing.BatonTest;
 import jakarta.annotation.security.RolesAllowed;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -33,6 +34,12 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCache;
+import org.springframework.cache.support.SimpleCacheManager;
+import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.security.access.AccessDeniedException;
@@ -165,6 +172,65 @@ class MethodSecurityTest {
                     // Inside the transaction, the interceptor would reject the call.
                     assertThat(context.getBean(Service.class).preAuthorized()).isTrue();
                 });
+    }
+
+    @EnableMethodSecurity
+    @EnableCaching(order = 0)
+    static class CacheFirst {
+        /** Whether each eviction has happened under a lock. */
+        final List<Boolean> evictions = new ArrayList<>();
+
+        @Bean
+        CacheManager caches() {
+            SimpleCacheManager caches = new SimpleCacheManager();
+            caches.setCaches(List.of(new ConcurrentMapCache("prices") {
+                @Override
+                public void evict(Object key) {
+                    evictions.add(LeaseScope.current() != null);
+                }
+            }));
+            return caches;
+        }
+    }
+
+    static class Prices {
+        @PreAuthorize("hasRole('ADMIN')")
+        @ClusterLock(name = "prices")
+        @CacheEvict("prices")
+        public void change(String item) {}
+    }
+
+    @Test
+    void anEvictionStaysInsideTheLockIfTheCachePrecedesSecurity() {
+        runner.withUserConfiguration(CacheFirst.class).withBean(Prices.class).run(context -> {
+            SecurityContextHolder.getContext().setAuthentication(ADMIN);
+            context.getBean(Prices.class).change("tea");
+            SecurityContextHolder.getContext().setAuthentication(GUEST);
+            assertThatThrownBy(() -> context.getBean(Prices.class).change("tea"))
+                    .isInstanceOf(AccessDeniedException.class);
+
+            assertThat(context.getBean(CacheFirst.class).evictions).containsExactly(true);
+        });
+    }
+
+    static class CachesElsewhere {
+        @PreAuthorize("hasRole('ADMIN')")
+        @ClusterLock(name = "elsewhere", timeout = "0s")
+        public void change() {}
+
+        @CacheEvict("prices")
+        public void forget(String item) {}
+    }
+
+    @Test
+    void theCacheOfAnotherMethodDoesNotMoveTheLockAheadOfSecurity() throws InterruptedException {
+        LockHandle lock = Mutex.on(client, "/locks/elsewhere").acquire(PATIENCE);
+        SecurityContextHolder.getContext().setAuthentication(GUEST);
+        runner.withUserConfiguration(CacheFirst.class)
+                .withBean(CachesElsewhere.class)
+                .run(context -> assertThatThrownBy(context.getBean(CachesElsewhere.class)::change)
+                        .isInstanceOf(AccessDeniedException.class));
+        lock.release();
     }
 
     @EnableReactiveMethodSecurity

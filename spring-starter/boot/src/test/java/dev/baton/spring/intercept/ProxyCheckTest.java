@@ -12,16 +12,12 @@ import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Checks what application startup reports about annotations that cannot work. */
-@ExtendWith(OutputCaptureExtension.class)
 class ProxyCheckTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
@@ -147,37 +143,5 @@ class ProxyCheckTest {
                         .rootCause()
                         .isInstanceOf(BatonConfigurationException.class)
                         .hasMessageContaining("baton.lock.root=/locks/"));
-    }
-
-    static class SelfInvocation {
-        @ClusterLock(name = "x")
-        void work() {}
-
-        void workTwice() {
-            work();
-            work();
-        }
-    }
-
-    static class OverProxy {
-        private OverProxy self = this;
-
-        @ClusterLock(name = "x")
-        void work() {}
-
-        void workTwice() {
-            self.work();
-        }
-    }
-
-    @Test
-    void theStartWarnsOfCallsFromTheSameObject(CapturedOutput output) {
-        runner.withBean(SelfInvocation.class)
-                .withBean(OverProxy.class)
-                .run(context -> assertThat(context).hasNotFailed());
-        assertThat(output)
-                .contains("SelfInvocation.workTwice calls work: a call from the same object bypasses the proxy")
-                .contains("LockTemplate")
-                .doesNotContain("OverProxy.workTwice");
     }
 }

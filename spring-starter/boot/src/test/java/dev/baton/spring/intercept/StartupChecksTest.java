@@ -11,6 +11,7 @@ import dev.baton.spring.internal.BaseInAnotherPackage;
 import dev.baton.spring.job.BatonJobAutoConfiguration;
 import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
+import io.github.resilience4j.timelimiter.annotation.TimeLimiter;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
@@ -216,6 +217,11 @@ class StartupChecksTest {
         public void work() {}
     }
 
+    static class ListAsKey {
+        @ClusterLock(name = "x", key = "#phones")
+        void work(List<String> phones) {}
+    }
+
     static class JobAndCaching {
         @ClusterScheduled(name = "x", cron = "@daily")
         @Caching(cacheable = @Cacheable("x"))
@@ -263,6 +269,7 @@ class StartupChecksTest {
         "MisspelledParameter, has no parameter idd",
         "ParameterOutOfRange, has no parameter p1",
         "MisspelledParameterInKeys, has no parameter too",
+        "ListAsKey, use keys instead of key",
         "KeyAndKeys, both key and keys",
         "EmptyName, the name is empty",
         "ExpressionAsName, looks like an expression",
@@ -416,19 +423,29 @@ class StartupChecksTest {
     }
 
     @Test
-    void aBeanThatGetsNoProxyCausesAWarning(CapturedOutput output) {
-        runner.withBean(Locked.class)
-                .withBean(Billing.class)
-                .run(context -> assertThat(context).hasNotFailed());
-        assertThat(output).doesNotContain("has no proxy");
-
+    void aBeanThatGetsNoProxyIsRefused() {
         runner.withBean("early", Locked.class)
                 .withBean(EarlyProcessor.class)
-                .withInitializer(context -> context.getBeanFactory().registerSingleton("registered", new Billing()))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContaining("@ClusterLock on the bean early: the bean has no proxy"));
+        runner.withInitializer(context -> context.getBeanFactory().registerSingleton("registered", new Billing()))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContaining("@LeaderOnly on the bean registered: the bean has no proxy"));
+    }
+
+    static class PatientProcessor extends EarlyProcessor {
+        PatientProcessor(@Lazy Locked dependency) {
+            super(dependency);
+        }
+    }
+
+    @Test
+    void aPostProcessorCanDependOnAnAnnotatedBeanLazily() {
+        runner.withBean(Locked.class)
+                .withBean(PatientProcessor.class)
                 .run(context -> assertThat(context).hasNotFailed());
-        assertThat(output)
-                .contains("the bean early has no proxy, so @ClusterLock has no effect")
-                .contains("the bean registered has no proxy, so @LeaderOnly has no effect");
     }
 
     static class Task implements Runnable {
@@ -444,85 +461,63 @@ class StartupChecksTest {
     }
 
     @Test
-    void aProxyThatCannotTakeTheInterceptorCausesAWarning(CapturedOutput output) {
-        runner.withBean("plain", Runnable.class, () -> proxy(new Task(), factory -> {}))
-                .withBean("frozen", Runnable.class, () -> proxy(new Task(), factory -> factory.setFrozen(true)))
-                .withBean("opaque", Runnable.class, () -> proxy(new Task(), factory -> factory.setOpaque(true)))
-                .withBean("nested", Runnable.class, () -> proxy(proxy(new Task(), factory -> {}), factory -> {}))
+    void aProxyThatCannotTakeTheInterceptorIsRefused() {
+        for (Runnable bean : List.of(
+                proxy(new Task(), factory -> factory.setFrozen(true)),
+                proxy(new Task(), factory -> factory.setOpaque(true)),
+                proxy(proxy(new Task(), factory -> {}), factory -> {}))) {
+            assertFails(runner.withBean(Runnable.class, () -> bean), "frozen, opaque or nested proxy");
+        }
+        runner.withBean(Runnable.class, () -> proxy(new Task(), factory -> {}))
                 .run(context -> assertThat(context).hasNotFailed());
-
-        assertThat(output)
-                .contains("the bean frozen has", "the bean opaque has", "the bean nested has")
-                .doesNotContain("the bean plain has");
     }
 
-    static class Template {
-        @ClusterLock(name = "x")
-        public void step(String item) {}
-
-        public void all(List<String> items) {
-            items.forEach(this::step);
-        }
-
-        public void first() {
-            step("first");
-        }
-    }
-
-    static class Concrete extends Template {}
-
-    @Test
-    void callsFromASuperclassAndMethodReferencesCauseAWarning(CapturedOutput output) {
-        runner.withBean(Concrete.class).run(context -> assertThat(context).hasNotFailed());
-
-        assertThat(output).contains("Template.all calls step", "Template.first calls step");
-    }
-
-    interface Handler<T> {
-        void handle(T item);
-
-        default void handleNothing() {
-            handle(null);
-        }
-    }
-
-    static class Indirect extends Locked implements Handler<String> {
-        @ClusterLock(name = "x")
+    static class Hiding implements BeanPostProcessor {
         @Override
-        public void handle(String item) {}
-
-        @Override
-        public void work() {
-            super.work();
-        }
-
-        void shortcut() {
-            super.work();
-        }
-
-        class Inner {
-            void call() {
-                handle("inner");
-            }
-        }
-
-        static class Client {
-            void call(Indirect bean) {
-                bean.handle("client");
-            }
+        public Object postProcessAfterInitialization(Object bean, String name) {
+            return bean instanceof Task ? proxy(bean, factory -> factory.setOpaque(true)) : bean;
         }
     }
 
     @Test
-    void callsFromInterfacesAndInnerClassesAndThroughSuperCauseAWarning(CapturedOutput output) {
-        runner.withBean(Indirect.class).run(context -> assertThat(context).hasNotFailed());
+    void aLaterPostProcessorMayHideTheInterceptor() {
+        runner.withBean(Runnable.class, Task::new)
+                .withBean(Hiding.class)
+                .run(context -> assertThat(context).hasNotFailed());
+    }
 
-        assertThat(output)
-                .contains(
-                        "Handler.handleNothing calls handle",
-                        "Indirect.shortcut calls work",
-                        "Indirect$Inner.call calls handle")
-                .doesNotContain("Indirect.work calls", "Client.call");
+    static class TimeLimited {
+        @ClusterLock(name = "x")
+        @TimeLimiter(name = "x")
+        public CompletableFuture<Void> work() {
+            return null;
+        }
+    }
+
+    @TimeLimiter(name = "x")
+    static class TimeLimitedJob {
+        @ClusterScheduled(name = "x", cron = "@daily")
+        public CompletableFuture<Void> work() {
+            return null;
+        }
+    }
+
+    static class TimeLimitedCaller {
+        @TimeLimiter(name = "x")
+        public CompletableFuture<Void> call(Locked other) {
+            return CompletableFuture.runAsync(other::work);
+        }
+
+        @ClusterLock(name = "x")
+        public void unrelated() {}
+    }
+
+    @Test
+    void aTimeLimiterBelongsOnTheCaller() {
+        assertFails(runner.withBean(TimeLimited.class), "Put @TimeLimiter on the caller");
+        assertFails(runner.withBean(TimeLimitedJob.class), "Put @TimeLimiter on the caller");
+        runner.withBean(TimeLimitedCaller.class)
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     static class Job {

@@ -68,6 +68,21 @@ class LockKeysTest {
             return (LockHandle) CurrentLease.get();
         }
 
+        @ClusterLock(name = "k", key = "{#a, #b}")
+        public LockHandle pair(Object a, @Nullable Object b) {
+            return (LockHandle) CurrentLease.get();
+        }
+
+        @ClusterLock(name = "k", key = "#a < #b ? {#a, #b} : {#b, #a}")
+        public LockHandle orderedPair(int a, int b) {
+            return (LockHandle) CurrentLease.get();
+        }
+
+        @ClusterLock(name = "k", key = "'p' + {#a, #b}")
+        public LockHandle prefixedPair(int a, int b) {
+            return (LockHandle) CurrentLease.get();
+        }
+
         @ClusterLock(name = "k", keys = "#ids.![(#shop ?: 'a+b')+':'+(#this + 2 * -1) + (+1)]")
         public <T> T computed(@Nullable String shop, List<Integer> ids, Supplier<T> work) {
             return work.get();
@@ -189,9 +204,7 @@ class LockKeysTest {
                         LocalDate.of(2030, 1, 2),
                         "2030-01-02",
                         Instant.EPOCH,
-                        "1970-01-01T00:00:00Z",
-                        List.of(7, Color.RED),
-                        "[7, RED]")
+                        "1970-01-01T00:00:00Z")
                 .forEach((key, text) -> {
                     String path = KeyMapping.ENCODED.pathOf("/locks", "k:" + text) + "/";
                     assertThat(service.one(key).participantPath()).startsWith(path);
@@ -210,13 +223,45 @@ class LockKeysTest {
                 new byte[] {7},
                 Map.of(1, 2),
                 new Date(),
-                Instant.EPOCH.atZone(ZoneOffset.UTC),
-                List.of(new Id(7)))) {
+                Instant.EPOCH.atZone(ZoneOffset.UTC))) {
             assertRejected(key, "#id.value");
         }
         assertRejected(null, "is or contains null");
-        assertRejected(Arrays.asList(1, null), "is or contains null");
-        assertThatThrownBy(() -> service.one(Set.of(1, 2))).hasMessageContaining("is not allowed in a key");
+        assertThatThrownBy(() -> service.pair(1, null)).hasMessageContaining("is or contains null");
+        assertThatThrownBy(() -> service.pair(1, new Id(7))).hasMessageContaining("#id.value");
+    }
+
+    @Test
+    void aListIsAKeyOnlyIfTheExpressionWritesItOut() {
+        assertThat(service.pair(7, Color.RED).participantPath()).startsWith("/locks/k:%5B7,%20RED%5D/");
+        assertThat(service.orderedPair(8, 7).participantPath()).startsWith("/locks/k:%5B7,%208%5D/");
+        assertThat(service.prefixedPair(7, 8).participantPath()).startsWith("/locks/k:p%5B7,%208%5D/");
+
+        for (Object phones : List.of(List.of("a", "b"), Set.of("a"))) {
+            for (ThrowingCallable call : List.<ThrowingCallable>of(
+                    () -> service.one(phones),
+                    () -> service.pair("se", phones),
+                    () -> service.concatenated(phones, true),
+                    () -> service.concatenated(phones, false))) {
+                assertThatThrownBy(call)
+                        .isInstanceOf(IllegalArgumentException.class)
+                        .hasMessageContaining("use keys instead of key");
+            }
+        }
+    }
+
+    @Test
+    void aNameAndAKeyCanHaveTenThousandCharacters() {
+        String longest = "\u20ac".repeat(10_000 - "k:".length());
+        assertThat(service.one(longest).fencingToken()).isPositive();
+
+        for (ThrowingCallable call : List.<ThrowingCallable>of(
+                () -> service.one(longest + "x"),
+                () -> LockTemplate.withoutLocks().run("k", longest + "x", () -> {}))) {
+            assertThatThrownBy(call)
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("the limit is 10000");
+        }
     }
 
     private void assertRejected(@Nullable Object key, String message) {

@@ -146,23 +146,34 @@ class ListenerLockTest {
                 });
     }
 
-    /** The method does not start either if the lock fails for another reason. */
     @Test
-    void aLockThatTheServerRefusesCostsNoAttempt() {
+    void aLockThatAnAclForbidsIsAFailedAttempt() {
         runner.withPropertyValues("baton.lock.root=/" + name)
                 .withBean(OneKey.class)
                 .run(context -> {
                     BatonClient client = context.getBean(BatonClient.class);
                     client.create("/" + name, new byte[0]);
                     client.setAcl("/" + name, List.of(new Acl(Perms.READ, AclId.ANYONE)));
+
                     put(context, "refused");
-                    until(() -> !deliveries.isEmpty());
 
-                    client.delete("/" + name);
-
-                    until(() -> queue(context).size() == 0);
-                    assertThat(calls.all).containsExactly("refused 1");
+                    assertDeadLetter(context, "NoAuth");
                 });
+    }
+
+    @Test
+    void aKeyThatIsTooLongIsAFailedAttempt() {
+        runner.withBean(OneKey.class).run(context -> {
+            put(context, "\u00fc".repeat(300_000));
+
+            assertDeadLetter(context, "the limit is 10000");
+        });
+    }
+
+    private void assertDeadLetter(ApplicationContext context, String cause) {
+        until(() -> !queue(context).deadLetters().isEmpty());
+        assertThat(queue(context).deadLetters().get(0).lastError()).contains(cause);
+        assertThat(calls.all).isEmpty();
     }
 
     @Test
