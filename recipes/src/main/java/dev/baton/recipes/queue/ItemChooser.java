@@ -281,7 +281,7 @@ final class ItemChooser implements QueueWatch.Target {
         CompletableFuture<Void> tickets =
                 QueueLayout.names(client, layout.waitersPath).thenAccept(line::listed);
         CompletableFuture<List<ItemNote>> notes = layout.listNotes();
-        return CompletableFuture.allOf(items, claims, tickets, notes)
+        return CompletableFuture.allOf(items, claims, tickets, notes, layout.collisions.checkTake())
                 .thenCompose(done ->
                         indexOf(items.getNow(Optional.empty()), claims.getNow(List.of()), notes.getNow(List.of())));
     }

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,11 +59,15 @@ final class QueueLayout {
     private static final List<String> SHARDS =
             IntStream.range(0, 1 << SHARD_BITS).mapToObj(Integer::toString).toList();
 
+    static final List<String> STATE_CHILDREN =
+            Stream.concat(SHARDS.stream(), Stream.of(WAITERS)).toList();
+
     final String path;
     final String claimPath;
     final String statePath;
     final String waitersPath;
     final String deadPath;
+    final QueueCollisions collisions;
 
     private final BatonClient client;
     private @Nullable CompletableFuture<Void> created;
@@ -74,6 +79,10 @@ final class QueueLayout {
         this.statePath = path + STATE;
         this.waitersPath = ZnodePath.child(statePath, WAITERS);
         this.deadPath = path + DEAD;
+        // The default claim path is reserved in any case, because a queue at that path cannot know of another one.
+        List<String> companions = new ArrayList<>(List.of(claimPath, path + CLAIMS, statePath, deadPath));
+        STATE_CHILDREN.forEach(child -> companions.add(statePath + "/" + child));
+        this.collisions = new QueueCollisions(client, path, companions);
     }
 
     /** Returns the ten digits that the server has appended to the name of a sequential znode. */
@@ -189,8 +198,7 @@ final class QueueLayout {
                     Transaction missing = client.transaction();
                     missing = claims.isPresent() ? missing : missing.create(claimPath, new byte[0]);
                     missing = state.isPresent() ? missing : missing.create(statePath, describe());
-                    List<String> children = new ArrayList<>(SHARDS);
-                    children.add(WAITERS);
+                    List<String> children = new ArrayList<>(STATE_CHILDREN);
                     state.ifPresent(found -> children.removeAll(found.names()));
                     for (String child : children) {
                         missing = missing.create(statePath + "/" + child, new byte[0]);

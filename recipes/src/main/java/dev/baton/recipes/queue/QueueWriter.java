@@ -48,6 +48,7 @@ final class QueueWriter {
     private final RecipeContext context;
     private final BatonClient client;
     private final String path;
+    private final QueueCollisions collisions;
     private final int maxItems;
     private final int reserveBytes;
 
@@ -72,7 +73,14 @@ final class QueueWriter {
      * @param prefixLength the length of an item's name without its sequence number
      * @param reserveBytes how much of a frame an item must leave free for the requests that handle it later
      */
-    QueueWriter(BatonClient client, String path, int maxItems, int maxRestored, int prefixLength, int reserveBytes) {
+    QueueWriter(
+            BatonClient client,
+            String path,
+            QueueCollisions collisions,
+            int maxItems,
+            int maxRestored,
+            int prefixLength,
+            int reserveBytes) {
         // Leave a tenth of the frame free, because the size limit is approximate.
         int frameBytes = RecipeContext.of(client).maxFrameBytes();
         long listable = frameBytes * 9L / 10 / (prefixLength + NAME_OVERHEAD_BYTES);
@@ -85,6 +93,7 @@ final class QueueWriter {
         this.context = RecipeContext.of(client);
         this.client = client;
         this.path = path;
+        this.collisions = collisions;
         this.maxItems = maxItems;
         this.reserveBytes = Math.max(REPLY_OVERHEAD_BYTES, Math.min(reserveBytes, frameBytes / 2));
     }
@@ -245,6 +254,7 @@ final class QueueWriter {
                 confirmed ? Requests.syncUnlessReadOnly(client, path) : CompletableFuture.completedFuture(null);
         client.existsAsync(path)
                 .thenCombine(synced, (stat, done) -> stat)
+                .thenCombine(collisions.checkPut(), (stat, done) -> stat)
                 .thenCompose(stat -> stat.isPresent()
                         ? CompletableFuture.completedFuture(stat)
                         : createParent().thenApply(done -> stat))

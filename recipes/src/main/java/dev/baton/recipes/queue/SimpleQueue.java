@@ -66,12 +66,13 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Items are znodes named {@code <path>/qn-<number>}, as in Curator's {@code SimpleDistributedQueue}. The client
- * caches the listing between calls and prefetches the next items, so {@code take} costs one round trip.
+ * caches the listing between calls and prefetches the next items, so {@code take} costs one round trip. If the path is
+ * among the znodes that a {@link WorkQueue} keeps beside its own, calls fail as described there.
  *
  * @param <T> the type of the items
  */
 public final class SimpleQueue<T> implements AutoCloseable {
-    private static final String PREFIX = "qn-";
+    static final String PREFIX = "qn-";
     static final int ITEMS_MAX_DEFAULT = 10_000;
     private static final int READ_AHEAD = 16;
     private static final String RESTORED = "-restored-";
@@ -82,6 +83,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
     private final BatonClient client;
     private final String path;
     private final DataCodec<T> codec;
+    private final QueueCollisions collisions;
     private final QueueWriter writer;
     private final WaitingCalls<byte[], Take> calls;
     private final QueueWatch watch;
@@ -99,7 +101,8 @@ public final class SimpleQueue<T> implements AutoCloseable {
         this.codec = codec;
         this.calls = new WaitingCalls<>(context, path, this::choose);
         this.watch = new QueueWatch(context, path, List.of(path), new Items(), this::choose, calls::failAll);
-        this.writer = new QueueWriter(this.client, path, maxItems, 0, PREFIX.length(), 0);
+        this.collisions = new QueueCollisions(this.client, path, List.of());
+        this.writer = new QueueWriter(this.client, path, collisions, maxItems, 0, PREFIX.length(), 0);
     }
 
     /** Returns the queue at a path, with at most 10,000 items. Sends no request. */
@@ -282,9 +285,11 @@ public final class SimpleQueue<T> implements AutoCloseable {
         @Override
         public CompletableFuture<QueueIndex> readIndex() {
             return QueueLayout.names(client, path)
-                    .thenApply(names -> names.stream()
-                            .filter(name -> name.startsWith(PREFIX))
-                            .toList())
+                    .thenCombine(
+                            collisions.checkTake(),
+                            (names, done) -> names.stream()
+                                    .filter(name -> name.startsWith(PREFIX))
+                                    .toList())
                     .thenCompose(items -> watch.buildIndex(items.size(), () -> QueueIndex.ofItems(items)));
         }
 

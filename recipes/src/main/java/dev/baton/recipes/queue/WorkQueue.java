@@ -57,6 +57,11 @@ import java.util.function.Consumer;
  * {@link WorkItem#fence}. Attempts and backoffs are stored under {@code <path>-state} and are honored only by Baton
  * consumers. Dead letters are stored under {@code <path>-dead}.
  *
+ * <p>Two queues collide if one lies at or below {@code <path>-claims}, {@code <path>-state} or {@code <path>-dead} of the
+ * other. Calls that add or take items then fail with {@link IllegalStateException} in the new queue, or in the
+ * inner one if both exist. The items that it already has can still be taken. A queue exists while it has items, and once
+ * it has had a consumer.
+ *
  * @param <T> the type of the items
  */
 public final class WorkQueue<T> implements AutoCloseable {
@@ -89,6 +94,7 @@ public final class WorkQueue<T> implements AutoCloseable {
         this.writer = new QueueWriter(
                 this.client,
                 path,
+                layout.collisions,
                 options.maxItems(),
                 options.maxDeadLetters(),
                 QueueLayout.PREFIX.length() + order.nameLength(),
