@@ -11,14 +11,17 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /**
  * A thread-safe JSON codec based on Jackson 3; for Jackson 2, use {@link JacksonCodec}. Both codecs throw the same
  * exceptions. The mapper's settings apply, and the defaults differ between the two versions: Jackson 3 ignores unknown
- * properties but rejects a missing number. It writes an enum as its {@code toString()} rather than its name, writes an
- * object without properties as <code>{}</code> rather than failing, and needs no extra modules for {@code java.time}
- * and {@code Optional}.
+ * properties but rejects a missing number. It writes an enum as its {@code toString()} rather than its name, and needs
+ * no extra modules for {@code java.time} and {@code Optional}.
+ *
+ * <p>The codec always enables {@code FAIL_ON_EMPTY_BEANS}, so that an object without getters is refused rather than
+ * stored as <code>{}</code>. A type that is meant to be empty must be a record, or have {@code @JsonSerialize}.
  *
  * @param <T> the type of the value
  */
@@ -29,7 +32,7 @@ public final class Jackson3Codec<T> implements DataCodec<T> {
 
     private Jackson3Codec(ObjectMapper mapper, JavaType type) {
         this.type = type;
-        writer = mapper.writerFor(type);
+        writer = mapper.writerFor(type).with(SerializationFeature.FAIL_ON_EMPTY_BEANS);
         reader = mapper.readerFor(type);
     }
 
@@ -55,8 +58,10 @@ public final class Jackson3Codec<T> implements DataCodec<T> {
         try {
             return writer.writeValueAsBytes(value);
         } catch (JacksonException e) {
-            throw new IllegalArgumentException(
-                    "cannot serialize the value as " + type + ": " + e.getOriginalMessage(), e);
+            // Jackson advises disabling the feature, which has no effect here.
+            String problem = String.valueOf(e.getOriginalMessage())
+                    .replaceFirst("to avoid exception, disable [^)]*", "add getters, or make it a record");
+            throw new IllegalArgumentException("cannot serialize the value as " + type + ": " + problem, e);
         }
     }
 

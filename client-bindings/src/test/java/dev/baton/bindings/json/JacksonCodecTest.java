@@ -83,6 +83,25 @@ class JacksonCodecTest {
                 .hasMessageContaining("Broken");
     }
 
+    static final class Reminder {
+        final String order = "A-7";
+    }
+
+    record Envelope(Object content) {}
+
+    record Ping() {}
+
+    @Test
+    void anObjectWithoutPropertiesIsRefusedUnlessItIsMeantToBeEmpty() {
+        DataCodec<Envelope> codec = codec(Envelope.class);
+        assertThatThrownBy(() -> codec.encode(new Envelope(new Reminder())))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("Reminder", version == 2 ? "no properties" : "add getters");
+        for (Object empty : List.of(new Ping(), Map.of())) {
+            assertThat(codec.encode(new Envelope(empty))).asString().isEqualTo("{\"content\":{}}");
+        }
+    }
+
     @Test
     void theMemberThatIsWrongIsNamed() {
         DataCodec<Order> codec = codec(Order.class);

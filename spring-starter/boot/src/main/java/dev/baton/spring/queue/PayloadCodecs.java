@@ -67,20 +67,34 @@ final class PayloadCodecs {
 
     private static DataCodec<Object> json(Class<?> mapperType, Object mapper, Type type) {
         Method construct = ClassUtils.getMethod(mapperType, "constructType", Type.class);
-        Method write = ClassUtils.getMethod(mapperType, "writeValueAsBytes", Object.class);
+        boolean jackson3 = mapperType.getName().startsWith("tools.");
+        Object writer = jackson3 ? strictWriter(mapperType, mapper) : mapper;
+        Method write =
+                ClassUtils.getMethod(jackson3 ? writer.getClass() : mapperType, "writeValueAsBytes", Object.class);
         Method read = ClassUtils.getMethod(mapperType, "readValue", byte[].class, construct.getReturnType());
         Object javaType = call(construct, mapper, type);
-        return DataCodec.of(value -> (byte[]) call(write, mapper, value), bytes -> call(read, mapper, bytes, javaType));
+        return DataCodec.of(value -> (byte[]) call(write, writer, value), bytes -> call(read, mapper, bytes, javaType));
     }
 
-    private static Object call(Method method, Object mapper, Object... arguments) {
+    /**
+     * Returns a writer that refuses an object without properties, which Jackson 3 would store as <code>{}</code>. Jackson
+     * 2 refuses it unless the application has decided otherwise.
+     */
+    private static Object strictWriter(Class<?> mapperType, Object mapper) {
+        Class<?> features =
+                ClassUtils.resolveClassName("tools.jackson.databind.SerializationFeature", mapperType.getClassLoader());
+        Object feature = call(ClassUtils.getMethod(features, "valueOf", String.class), features, "FAIL_ON_EMPTY_BEANS");
+        return call(ClassUtils.getMethod(mapperType, "writer", features), mapper, feature);
+    }
+
+    private static Object call(Method method, Object target, Object... arguments) {
         try {
-            return Objects.requireNonNull(method.invoke(mapper, arguments), "the payload is null");
+            return Objects.requireNonNull(method.invoke(target, arguments), "the payload is null");
         } catch (InvocationTargetException e) {
-            throw new IllegalArgumentException(
-                    "the JSON mapper rejected the payload: "
-                            + e.getTargetException().getMessage(),
-                    e.getCause());
+            // Jackson advises disabling FAIL_ON_EMPTY_BEANS, which would lose the payload's fields.
+            String problem = String.valueOf(e.getTargetException().getMessage())
+                    .replaceFirst("to avoid exception, disable [^)]*", "add getters, or make it a record");
+            throw new IllegalArgumentException("the JSON mapper rejected the payload: " + problem, e.getCause());
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }

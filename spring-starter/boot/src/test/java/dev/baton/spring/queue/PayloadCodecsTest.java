@@ -1,0 +1,85 @@
+package dev.baton.spring.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.json.JsonMapper;
+
+class PayloadCodecsTest {
+    static final class Reminder {
+        final String order = "A-7";
+    }
+
+    @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
+    static final class VisibleReminder {
+        final String order = "A-7";
+    }
+
+    record Envelope(Object innerPart) {}
+
+    record Ping() {}
+
+    @com.fasterxml.jackson.databind.annotation.JsonSerialize
+    @tools.jackson.databind.annotation.JsonSerialize
+    static final class Marker {}
+
+    static List<Object> mappers() {
+        return List.of(new ObjectMapper(), new JsonMapper());
+    }
+
+    private static PayloadCodecs codecs(Object mapper) {
+        return new PayloadCodecs(new StaticListableBeanFactory(Map.of("mapper", mapper)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mappers")
+    void anObjectWithoutPropertiesIsRefused(Object mapper) {
+        for (Object payload : List.of(new Reminder(), new Envelope(new Reminder()), List.of(new Reminder()))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> codecs(mapper).encode(payload))
+                    .withMessageContainingAll(Reminder.class.getName(), "add getters")
+                    .withMessageNotContaining("disable");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("mappers")
+    void whatIsMeantToBeEmptyOrHasVisibleFieldsIsStored(Object mapper) {
+        for (Object empty : List.of(new Ping(), Map.of(), new Marker())) {
+            assertThat(codecs(mapper).encode(empty)).asString().isEqualTo("{}");
+        }
+        assertThat(codecs(mapper).encode(new VisibleReminder())).asString().isEqualTo("{\"order\":\"A-7\"}");
+    }
+
+    @Test
+    void theApplicationsMapperAppliesAndIsNotChanged() {
+        JsonMapper mapper = JsonMapper.builder()
+                .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+                .build();
+        PayloadCodecs codecs = codecs(mapper);
+
+        byte[] json = codecs.encode(new Envelope("tea"));
+
+        assertThat(json).asString().isEqualTo("{\"inner_part\":\"tea\"}");
+        assertThat(codecs.of(Envelope.class).decode(json)).isEqualTo(new Envelope("tea"));
+        assertThat(mapper.writeValueAsString(new Reminder())).isEqualTo("{}");
+        assertThatIllegalArgumentException().isThrownBy(() -> codecs.encode(new Reminder()));
+    }
+
+    @Test
+    void aJackson2MapperMayAllowEmptyObjectsOnPurpose() {
+        ObjectMapper lenient = new ObjectMapper().disable(SerializationFeature.FAIL_ON_EMPTY_BEANS);
+
+        assertThat(codecs(lenient).encode(new Reminder())).asString().isEqualTo("{}");
+    }
+}
