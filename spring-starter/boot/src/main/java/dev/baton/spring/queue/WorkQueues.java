@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -33,8 +34,8 @@ final class WorkQueues {
     private static final List<String> RESERVED_SUFFIXES = List.of("-claims", "-state", "-dead");
 
     /**
-     * The maximum number of queues to track, because names may come from application data. Further queues work but get
-     * no meters.
+     * The maximum number of queues without a listener to track, because their names may come from application data.
+     * Further ones work but get no meters.
      */
     private static final int KNOWN_QUEUES_MAX = 100;
 
@@ -49,6 +50,7 @@ final class WorkQueues {
     private final PayloadCodecs codecs;
     private final Supplier<ObservationRegistry> observations;
     private final Map<String, WorkQueue<byte[]>> known = new ConcurrentHashMap<>();
+    private final Set<String> listened = ConcurrentHashMap.newKeySet();
     private final List<BiConsumer<String, WorkQueue<?>>> observers = new CopyOnWriteArrayList<>();
 
     /** Creates the registry. It looks up other beans only when it needs them. */
@@ -99,7 +101,8 @@ final class WorkQueues {
                 path,
                 DataCodec.bytes(),
                 WorkQueueOptions.DEFAULT.withTraceContext(() -> Objects.requireNonNullElse(traceOfPut.get(), "")));
-        if (known.size() < KNOWN_QUEUES_MAX && known.putIfAbsent(path, created) == null) {
+        boolean tracked = listened.contains(path) || known.size() - listened.size() < KNOWN_QUEUES_MAX;
+        if (tracked && known.putIfAbsent(path, created) == null) {
             observers.forEach(observer -> observer.accept(path, created));
         }
         return created;
@@ -107,6 +110,7 @@ final class WorkQueues {
 
     /** Returns a new queue object for a consumer, which must close it. */
     WorkQueue<Object> open(String queue, DataCodec<Object> codec, WorkQueueOptions<Object> options) {
+        listened.add(pathOf(queue));
         var unused = raw(queue); // registers the queue's meters
         return WorkQueue.on(client(), pathOf(queue), codec, options);
     }
