@@ -61,7 +61,7 @@ class StarterArchitectureTest {
             Map.entry("org.springframework.cloud..", List.of("config", "discovery")),
             Map.entry("kotlin..", List.of("intercept")),
             Map.entry("kotlinx..", List.of("intercept")),
-            Map.entry("reactor..", List.of("intercept", "lock", "leader", "discovery")));
+            Map.entry("reactor..", List.of("intercept", "lock", "leader", "discovery", "transaction")));
 
     @Test
     void findsTheClassesOfTheStarter() {

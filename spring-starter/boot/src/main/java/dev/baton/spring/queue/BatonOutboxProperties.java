@@ -11,16 +11,18 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Configuration properties for the transactional outbox.
  *
  * @param enabled Whether putAfterCommit writes its item to an outbox table in the caller's transaction. Tasks need it too.
+ *     If it is not set, putAfterCommit is refused in a read-write transaction. With false, a crash or an outage after
+ *     the commit loses the item.
  * @param initializeSchema When to create or extend the outbox tables: embedded (in-memory databases only), always or never.
  * @param tableName Name of the outbox table, optionally with its schema. The table of the tasks adds _tasks to it.
  * @param pollInterval How often to look for rows and tasks that another instance has left, or that wait for a retry.
  * @param transactionManager Bean name of the transaction manager whose database has the outbox. By default, the
- *     primary one.
+ *     primary one among those that are not reactive.
  */
 @ConfigurationProperties("baton.outbox")
 @InternalApi
 public record BatonOutboxProperties(
-        @DefaultValue("false") boolean enabled,
+        @Nullable Boolean enabled,
         @DefaultValue("embedded") SchemaInitialization initializeSchema,
         @DefaultValue("baton_outbox") String tableName,
         @DefaultValue("1s") Duration pollInterval,

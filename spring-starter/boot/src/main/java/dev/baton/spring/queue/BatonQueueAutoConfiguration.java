@@ -8,8 +8,10 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.internal.AotBuild;
 import dev.baton.spring.internal.PostProcessorConfiguration;
 import dev.baton.spring.recipes.RecipeLifecycle;
+import dev.baton.spring.transaction.CallKind;
 import dev.baton.spring.transaction.TransactionGuardConfiguration;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -44,17 +46,21 @@ public final class BatonQueueAutoConfiguration extends PostProcessorConfiguratio
     @Bean
     @ConditionalOnMissingBean
     QueueTemplate batonQueueTemplate(
-            WorkQueues queues, ObjectProvider<QueueTemplate.Outbox> outbox, Environment environment) {
+            WorkQueues queues,
+            ObjectProvider<QueueTemplate.Outbox> outbox,
+            Environment environment,
+            ListableBeanFactory beans) {
         QueueTemplate.Outbox found = outbox.getIfAvailable();
-        if (found == null && environment.getProperty(TransactionalOutbox.ENABLED, Boolean.class, false)) {
+        Boolean enabled = environment.getProperty(TransactionalOutbox.ENABLED, Boolean.class);
+        if (found == null && Boolean.TRUE.equals(enabled)) {
             AotBuild.refuseLateProperty(TransactionalOutbox.ENABLED, "true");
             throw new BatonConfigurationException(
                     TransactionalOutbox.ENABLED,
                     "true",
                     "the outbox works with JDBC and JPA, but spring-jdbc is not on the class path",
-                    "Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa, or remove the property.");
+                    "Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa, or set the property to false.");
         }
-        return new QueueTemplate(queues, found);
+        return new QueueTemplate(queues, found, enabled == null ? CallKind.PUT : CallKind.BEST_EFFORT_PUT, beans);
     }
 
     @Bean

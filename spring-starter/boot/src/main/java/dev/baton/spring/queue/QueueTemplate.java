@@ -3,10 +3,14 @@ package dev.baton.spring.queue;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.transaction.CallKind;
 import dev.baton.spring.transaction.TransactionState;
+import dev.baton.spring.transaction.Transactions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Adds items to the queues that {@link dev.baton.spring.annotation.QueueListener} methods consume. Thread-safe.
@@ -16,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A queue is a name below {@code /queues}, or an absolute path. A {@code byte[]} is stored as is, a {@code String}
- * as UTF-8, and any other payload as JSON from the application's Jackson mapper.
+ * as UTF-8, and any other payload as JSON from the application's Jackson mapper. An object in which Jackson finds no
+ * properties is refused with an {@link IllegalArgumentException}, because it would arrive empty.
  *
  * <p>An item from {@link #put} stays in the queue if the surrounding transaction rolls back, and a listener can get it
  * before that transaction commits. {@link #putAfterCommit} avoids both. For work that is due much later, or that may
@@ -25,6 +30,10 @@ import org.jspecify.annotations.Nullable;
 public class QueueTemplate {
     private final WorkQueues queues;
     private final @Nullable Outbox outbox;
+    private final CallKind putWithoutOutbox;
+
+    /** Looked up on first use, because a bean's declared type may not reveal that it is reactive. */
+    private final Supplier<Boolean> hasReactiveManager;
 
     /** Hides the outbox's class, which needs spring-jdbc. */
     interface Outbox {
@@ -35,9 +44,11 @@ public class QueueTemplate {
         boolean cancel(String queue, String key);
     }
 
-    QueueTemplate(WorkQueues queues, @Nullable Outbox outbox) {
+    QueueTemplate(WorkQueues queues, @Nullable Outbox outbox, CallKind putWithoutOutbox, ListableBeanFactory beans) {
         this.queues = queues;
         this.outbox = outbox;
+        this.putWithoutOutbox = putWithoutOutbox;
+        this.hasReactiveManager = SingletonSupplier.of(() -> Transactions.hasReactiveManager(beans));
     }
 
     /**
@@ -60,18 +71,19 @@ public class QueueTemplate {
 
     /**
      * Adds an item after this thread's transaction has committed, and not at all if it rolls back. If there is no
-     * transaction, or only a reactive one, the item does not wait for a commit. The payload is serialized during this
-     * call.
+     * transaction, the item does not wait for a commit. The payload is serialized during this call.
      *
      * <p>With {@code baton.outbox.enabled=true}, this method writes a row in the transaction. It never waits for the
      * ensemble, and every committed item reaches the queue at least once.
      *
-     * <p>Without the outbox, the item is lost if the process dies after the commit, or if the put fails. The caller of
+     * <p>With {@code baton.outbox.enabled=false}, the item is lost if the process dies after the commit, or if the put fails. The caller of
      * the transactional method then gets the exception, although the transaction has committed. The transaction also
      * keeps its database connection while the put waits for the ensemble.
      *
-     * @throws IllegalStateException if the outbox is enabled, but the transaction is not one of its database, or is
-     *     routed to another database than the one that the relay reads
+     * @throws IllegalStateException in a read-write transaction, if {@code baton.outbox.enabled} is not set. If the
+     *     outbox is enabled, but the transaction is not one of its database, or is routed to another database than the
+     *     one that the relay reads. If this thread has no transaction, but the call may be part of a reactive one: the
+     *     application has a reactive transaction manager, or this is one of Reactor's non-blocking threads
      */
     public void putAfterCommit(String queue, Object payload) {
         putAfterCommit(queue, payload, Duration.ZERO);
@@ -88,13 +100,23 @@ public class QueueTemplate {
         if (delay.isNegative()) {
             throw new IllegalArgumentException("delay is " + delay.toMillis() + "ms; it must not be negative");
         }
+        String subject = "an item for " + queue;
+        TransactionState state = TransactionState.current();
+        if (state == TransactionState.NONE && hasReactiveManager.get()) {
+            throw new IllegalStateException(
+                    subject + " would be added even if a reactive transaction rolls back, and the"
+                            + " application has a reactive transaction manager. Call putAfterCommit in a JDBC or JPA transaction,"
+                            + " or call put after the reactive one has completed.");
+        }
+        refuseNonBlockingThread(subject);
         byte[] item = queues.encode(payload);
         if (outbox != null) {
             outbox.put(queue, item, delay);
             return;
         }
+        putWithoutOutbox.check(state, subject);
         Runnable put = () -> queues.put(queue, item, delay);
-        if (!CallKind.PUT.isDeferredIn(TransactionState.current()) || !PendingPuts.defer(put)) {
+        if (!putWithoutOutbox.isDeferredIn(state) || !PendingPuts.defer(put)) {
             put.run();
         }
     }
@@ -104,16 +126,16 @@ public class QueueTemplate {
      * waiting task with the same queue and key. If that task was due and is already on its way to the queue, both run.
      * A task runs at least once, and is never early by the clock of the instance that finds it due.
      *
-     * <p>The call commits or rolls back with this thread's transaction, and commits immediately if there is none, or
-     * only a reactive one. It never waits for the ensemble, but it waits for another open transaction that has scheduled
+     * <p>The call commits or rolls back with this thread's transaction, and commits immediately if there is none. It
+     * cannot join a reactive transaction. It never waits for the ensemble, but it waits for another open transaction that has scheduled
      * or cancelled the same key. Above {@code READ_COMMITTED}, it may fail with a serialization error.
      *
      * @param key identifies the task in its queue, and is compared exactly
      * @param time when the task is due; a time in the past means now
      * @throws IllegalArgumentException if the key is empty, is longer than 500 characters, or contains U+0000. The
      *     transaction remains usable
-     * @throws IllegalStateException without {@code baton.outbox.enabled=true}, in a read-only transaction, or in the
-     *     same cases as {@link #putAfterCommit(String, Object)}
+     * @throws IllegalStateException without {@code baton.outbox.enabled=true}, in a read-only transaction, in one
+     *     on another database than the outbox's, or on one of Reactor's non-blocking threads that has no transaction
      */
     public void schedule(String queue, String key, Object payload, Instant time) {
         Outbox tasks = requireOutbox(queue);
@@ -136,7 +158,18 @@ public class QueueTemplate {
             throw new IllegalStateException("a task for " + queue + " cannot be scheduled or cancelled without the"
                     + " outbox, because tasks wait in your database. Set baton.outbox.enabled=true.");
         }
+        refuseNonBlockingThread("a task for " + queue);
         return outbox;
+    }
+
+    /** A reactive transaction is in the subscriber's context, which a blocking method cannot see. */
+    private static void refuseNonBlockingThread(String subject) {
+        if (Transactions.isOnNonBlockingThread() && TransactionState.current() == TransactionState.NONE) {
+            throw new IllegalStateException(
+                    subject + " cannot be written on one of Reactor's non-blocking threads,"
+                            + " because the call blocks, and would not roll back with a reactive transaction. Make it on"
+                            + " Schedulers.boundedElastic(), in a JDBC or JPA transaction or after the reactive one has completed.");
+        }
     }
 
     /**

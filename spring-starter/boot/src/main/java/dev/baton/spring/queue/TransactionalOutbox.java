@@ -12,11 +12,11 @@ import dev.baton.spring.jdbc.RequiredTable;
 import dev.baton.spring.transaction.CallKind;
 import dev.baton.spring.transaction.TrackedTransaction;
 import dev.baton.spring.transaction.TransactionState;
+import dev.baton.spring.transaction.Transactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,6 +29,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.util.function.SingletonSupplier;
@@ -96,21 +97,29 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
 
     private DataSource dataSource() {
         String name = properties.transactionManager();
-        Object manager = name == null
-                ? beans.getBeanProvider(TransactionManager.class).getIfUnique()
-                : beans.getBeansOfType(TransactionManager.class).get(name);
+        Object manager = name == null ? defaultManager() : beans.containsBean(name) ? beans.getBean(name) : null;
         ManagedDataSource managed = manager == null ? null : ManagedDataSource.of(manager);
         if (managed == null
                 || managed.manager().getTransactionSynchronization()
                         == AbstractPlatformTransactionManager.SYNCHRONIZATION_NEVER) {
+            List<String> names = List.of(beans.getBeanNamesForType(PlatformTransactionManager.class));
             throw new BatonConfigurationException(
                     MANAGER,
                     name,
                     "the outbox needs one JDBC or JPA transaction manager with transaction synchronization",
-                    "Configure a DataSource, or name one of the transaction managers "
-                            + Arrays.toString(beans.getBeanNamesForType(TransactionManager.class)) + ".");
+                    names.isEmpty()
+                            ? "Configure a DataSource. With R2DBC, declare it and a JdbcTransactionManager as beans,"
+                                    + " because Spring Boot creates neither, and name the manager in each @Transactional."
+                            : "Configure a DataSource, or name one of the transaction managers " + names + ".");
         }
         return managed.source();
+    }
+
+    /** Ignores reactive managers. The general type also finds a lazy bean that is declared with it. */
+    private @Nullable TransactionManager defaultManager() {
+        return Transactions.hasReactiveManager(beans)
+                ? beans.getBeanProvider(PlatformTransactionManager.class).getIfUnique()
+                : beans.getBeanProvider(TransactionManager.class).getIfUnique();
     }
 
     @Override

@@ -40,8 +40,14 @@ public enum CallKind {
     /** {@code @LeaderOnly}, if the fence table is on and the transaction began outside the leadership. */
     UNFENCED_LEADER(REFUSE, RUN, RUN),
 
-    /** {@code putAfterCommit}. After the end, it waits only for a method that has joined the transaction. */
-    PUT(DEFER, DEFER, DEFER),
+    /**
+     * {@code putAfterCommit} if {@code baton.outbox.enabled} is not set. Only an open transaction could commit changes
+     * and then lose their item. After the end, the put waits only for a method that has joined the transaction.
+     */
+    PUT(REFUSE, DEFER, DEFER),
+
+    /** The same with {@code baton.outbox.enabled=false}, which accepts that loss. */
+    BEST_EFFORT_PUT(DEFER, DEFER, DEFER),
 
     /** The same with the outbox. A read-only transaction cannot write the row, and has nothing to be atomic with. */
     OUTBOX_PUT(RUN, DEFER, RUN),
@@ -129,6 +135,10 @@ public enum CallKind {
             case UNFENCED_LEADER ->
                 "is called in a transaction that began without the fence of its leadership. Put @LeaderOnly on the"
                         + " method that begins the transaction, or call this method outside the transaction.";
+            case PUT ->
+                "would be lost in a crash or an outage right after this transaction commits. Set"
+                        + " baton.outbox.enabled=true, so that putAfterCommit stores it in the transaction. Set it to false"
+                        + " to accept that loss, if the items are unimportant or the outbox cannot use your database.";
             case SCHEDULE ->
                 "cannot be scheduled or cancelled in a read-only transaction. Make the transaction read-write, or make"
                         + " the call outside it.";

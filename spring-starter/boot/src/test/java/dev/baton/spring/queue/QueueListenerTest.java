@@ -192,7 +192,7 @@ class QueueListenerTest {
 
     @Test
     void onlyPutAfterCommitFollowsTheTransaction() {
-        runner.run(context -> {
+        runner.withPropertyValues("baton.outbox.enabled=false").run(context -> {
             QueueTemplate queues = context.getBean(QueueTemplate.class);
             TransactionTemplate transaction = new TransactionTemplate(new Transactions());
             transaction.executeWithoutResult(status -> {
@@ -219,6 +219,8 @@ class QueueListenerTest {
                         .withMessageContaining(suffix);
             }
             assertThat(queues.put("/queues/" + queue + "-claims", "item")).isNotEmpty();
+            assertThatThrownBy(() -> queues.put(queue, "item"))
+                    .hasMessageContaining("collides with the queue /queues/" + queue + "-claims");
         });
     }
 

@@ -478,7 +478,7 @@ class TransactionStateTest {
     @ParameterizedTest
     @ValueSource(strings = {"reports", "global"})
     void aPutRollsBackWithAnInnerTransactionOfAnotherManager(String inner) {
-        start("jdbc");
+        start("jdbc", "baton.outbox.enabled=false");
         QueueTemplate queues = context.getBean(QueueTemplate.class);
         joined(() -> template(inner).executeWithoutResult(status -> {
             queues.putAfterCommit(queue, "rolled back");

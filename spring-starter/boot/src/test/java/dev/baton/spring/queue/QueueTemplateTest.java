@@ -1,0 +1,226 @@
+package dev.baton.spring.queue;
+
+import static dev.baton.spring.queue.OutboxSuite.awaitFast;
+import static dev.baton.spring.queue.OutboxSuite.queues;
+import static dev.baton.spring.queue.OutboxSuite.transactions;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
+import dev.baton.spring.TestServer;
+import dev.baton.spring.annotation.QueueListener;
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.config.BeanDefinitionCustomizer;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
+import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.ReactiveTransactionManager;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/** Tests the calls that could not follow their transaction, and which queues get meters. */
+@Timeout(180)
+class QueueTemplateTest {
+    private static final String OUTBOX = "baton.outbox.enabled=true";
+    private static final BeanDefinitionCustomizer LAZY = definition -> definition.setLazyInit(true);
+
+    private static TestServer server;
+    private static BatonClient client;
+
+    private final String queue = "q-" + UUID.randomUUID();
+    private final Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
+    private final EmbeddedDatabase source = new EmbeddedDatabaseBuilder()
+            .setType(EmbeddedDatabaseType.H2)
+            .generateUniqueName(true)
+            .build();
+    private final ApplicationContextRunner plain = new ApplicationContextRunner()
+            .withConfiguration(
+                    AutoConfigurations.of(BatonQueueAutoConfiguration.class, BatonOutboxAutoConfiguration.class))
+            .withInitializer(context -> context.getBeanFactory().registerSingleton("client", client));
+    private final ApplicationContextRunner jdbc =
+            plain.withBean("transactions", PlatformTransactionManager.class, () -> new JdbcTransactionManager(source));
+
+    @BeforeAll
+    static void start(@TempDir Path dir) {
+        server = TestServer.start(dir);
+        client = BatonClient.connect(ClientOptions.of(server.connectString()));
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        server.close();
+    }
+
+    @AfterEach
+    void dropDatabase() {
+        source.shutdown();
+    }
+
+    private static ApplicationContextRunner withReactiveManager(ApplicationContextRunner runner) {
+        return runner.withBean(
+                "reactiveManager",
+                ReactiveTransactionManager.class,
+                () -> {
+                    throw new AssertionError("a lazy manager was created");
+                },
+                LAZY,
+                definition -> definition.setPrimary(true));
+    }
+
+    private static void onNonBlockingThread(Runnable call) {
+        Mono.fromRunnable(call).subscribeOn(Schedulers.parallel()).block();
+    }
+
+    @Test
+    void aReadWriteTransactionNeedsADecisionAboutTheOutbox() {
+        jdbc.run(context -> {
+            QueueTemplate queues = queues(context);
+            TransactionTemplate transaction = transactions(context);
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> transaction.executeWithoutResult(status -> queues.putAfterCommit(queue, "x")))
+                    .withMessageContainingAll(queue, OUTBOX, "false");
+            assertThat(queues.queue(queue).size()).isZero();
+
+            transaction.executeWithoutResult(status -> queues.put(queue, "immediately"));
+            queues.putAfterCommit(queue, "without a transaction");
+            transaction.setReadOnly(true);
+            transaction.executeWithoutResult(status -> queues.putAfterCommit(queue, "read-only"));
+            assertThat(queues.queue(queue).size()).isEqualTo(3);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void withAReactiveManagerPutAfterCommitNeedsAJdbcTransaction(boolean outbox) {
+        withReactiveManager(jdbc)
+                .withPropertyValues("baton.outbox.enabled=" + outbox)
+                .run(context -> {
+                    QueueTemplate queues = queues(context);
+                    assertThatIllegalStateException()
+                            .isThrownBy(() -> queues.putAfterCommit(queue, "x"))
+                            .withMessageContainingAll(queue, "reactive transaction manager", "JDBC");
+                    assertThat(queues.queue(queue).size()).isZero();
+
+                    queues.put(queue, "immediately");
+                    transactions(context).executeWithoutResult(status -> queues.putAfterCommit(queue, "x"));
+                    awaitFast().until(() -> queues.queue(queue).size() == 2);
+                    if (outbox) {
+                        queues.schedule(queue, "key", "x", tomorrow);
+                        assertThat(queues.cancel(queue, "key")).isTrue();
+                    }
+                });
+    }
+
+    @Test
+    void aNonBlockingThreadNeedsAJdbcTransaction() {
+        jdbc.withPropertyValues(OUTBOX).run(context -> {
+            QueueTemplate queues = queues(context);
+            queues.schedule(queue, "waits", "x", tomorrow);
+            List<Runnable> calls = List.of(
+                    () -> queues.putAfterCommit(queue, "x"),
+                    () -> queues.schedule(queue, "new", "x", tomorrow),
+                    () -> queues.cancel(queue, "waits"));
+            for (Runnable call : calls) {
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> onNonBlockingThread(call))
+                        .withMessageContainingAll(queue, "non-blocking", "boundedElastic");
+            }
+            assertThat(queues.cancel(queue, "new")).isFalse();
+            assertThat(queues.cancel(queue, "waits")).isTrue();
+
+            for (Runnable call : calls) {
+                onNonBlockingThread(() -> transactions(context).executeWithoutResult(status -> call.run()));
+                Mono.fromRunnable(call).subscribeOn(Schedulers.boundedElastic()).block();
+            }
+            awaitFast().until(() -> queues.queue(queue).size() == 2);
+        });
+    }
+
+    @Test
+    void theOutboxNeverAdvisesAReactiveManager() {
+        ApplicationContextRunner two = jdbc.withBean("other", JdbcTransactionManager.class, source);
+        assertAdvice(two, "[transactions, other]");
+        assertAdvice(plain, "a JdbcTransactionManager");
+    }
+
+    private static void assertAdvice(ApplicationContextRunner runner, String expected) {
+        withReactiveManager(runner)
+                .withPropertyValues(OUTBOX)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .isInstanceOf(BatonConfigurationException.class)
+                        .extracting("action", InstanceOfAssertFactories.STRING)
+                        .contains(expected)
+                        .doesNotContain("reactiveManager"));
+    }
+
+    @Test
+    void theOutboxFindsALazyManagerThatIsDeclaredWithTheGeneralType() {
+        plain.withBean(TransactionManager.class, () -> new JdbcTransactionManager(source), LAZY)
+                .withPropertyValues(OUTBOX)
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    static class Listener {
+        @QueueListener("${queue}")
+        void receive(String text) {}
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theQueueOfAListenerHasMetersBesideThoseOfAHundredOthers(boolean listenerFirst) {
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        ObservationRegistry observations = ObservationRegistry.create();
+        observations.observationConfig().observationHandler(new DefaultMeterObservationHandler(meters));
+        plain.withBean(ObservationRegistry.class, () -> observations)
+                .withBean(Listener.class)
+                .withPropertyValues("queue=" + queue, "baton.listeners.enabled=" + listenerFirst)
+                .run(context -> {
+                    context.getBean(MeterBinder.class).bindTo(meters);
+                    IntStream.range(0, 101).forEach(i -> queues(context).queue("tenant-" + i));
+                    QueueListeners listeners = context.getBean(QueueListeners.class);
+                    if (!listenerFirst) {
+                        listeners.start(true);
+                    }
+
+                    queues(context).put(queue, "x");
+
+                    assertThat(meters.get("baton.queue.depth").gauges())
+                            .extracting(gauge -> gauge.getId().getTag("queue"))
+                            .contains("/queues/" + queue, "/queues/tenant-99")
+                            .hasSize(101);
+                    awaitFast()
+                            .until(() -> meters.find("baton.queue.process")
+                                            .tag("queue", "/queues/" + queue)
+                                            .timer()
+                                    != null);
+                });
+    }
+}
