@@ -11,8 +11,8 @@ import dev.baton.client.ClientOptions;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.annotation.QueueListener;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import io.micrometer.common.KeyValue;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import java.nio.file.Path;
@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterAll;
@@ -198,7 +199,11 @@ class QueueTemplateTest {
     void theQueueOfAListenerHasMetersBesideThoseOfAHundredOthers(boolean listenerFirst) {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         ObservationRegistry observations = ObservationRegistry.create();
-        observations.observationConfig().observationHandler(new DefaultMeterObservationHandler(meters));
+        List<KeyValue> tags = new CopyOnWriteArrayList<>();
+        observations.observationConfig().observationHandler(context -> true).observationFilter(context -> {
+            tags.add(context.getLowCardinalityKeyValue("queue"));
+            return context;
+        });
         plain.withBean(ObservationRegistry.class, () -> observations)
                 .withBean(Listener.class)
                 .withPropertyValues("queue=" + queue, "baton.listeners.enabled=" + listenerFirst)
@@ -216,11 +221,8 @@ class QueueTemplateTest {
                             .extracting(gauge -> gauge.getId().getTag("queue"))
                             .contains("/queues/" + queue, "/queues/tenant-99")
                             .hasSize(101);
-                    awaitFast()
-                            .until(() -> meters.find("baton.queue.process")
-                                            .tag("queue", "/queues/" + queue)
-                                            .timer()
-                                    != null);
+                    awaitFast().until(() -> tags.size() == 2); // the put and the listener
+                    assertThat(tags).containsOnly(KeyValue.of("queue", "/queues/" + queue));
                 });
     }
 }
