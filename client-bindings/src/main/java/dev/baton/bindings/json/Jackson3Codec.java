@@ -21,7 +21,7 @@ import tools.jackson.databind.exc.UnrecognizedPropertyException;
  * no extra modules for {@code java.time} and {@code Optional}.
  *
  * <p>The codec always enables {@code FAIL_ON_EMPTY_BEANS}, so that an object without getters is refused rather than
- * stored as <code>{}</code>. A type that is meant to be empty must be a record, or have {@code @JsonSerialize}.
+ * stored as <code>{}</code>. Jackson exempts records, and classes that have an annotation.
  *
  * @param <T> the type of the value
  */
