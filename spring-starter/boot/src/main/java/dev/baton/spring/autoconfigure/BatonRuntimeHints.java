@@ -37,6 +37,8 @@ final class BatonRuntimeHints implements RuntimeHintsRegistrar {
         List.of(
                         "tools.jackson.databind.json.JsonMapper",
                         "tools.jackson.databind.ObjectMapper",
+                        "tools.jackson.databind.ObjectWriter",
+                        "tools.jackson.databind.SerializationFeature",
                         "com.fasterxml.jackson.databind.ObjectMapper")
                 .forEach(name ->
                         hints.reflection().registerTypeIfPresent(loader, name, MemberCategory.INVOKE_PUBLIC_METHODS));
