@@ -1,0 +1,7 @@
+package dev.baton.spring.env;
+
+import dev.baton.spring.config.CommandLineVariables;
+import org.springframework.boot.EnvironmentPostProcessor;
+
+/** Keeps the environment variables of the {@code baton} command apart from the starter's properties. */
+final class BatonVariablesPostProcessor extends CommandLineVariables implements EnvironmentPostProcessor {}
