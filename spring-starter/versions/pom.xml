@@ -235,6 +235,8 @@
                     <include>**/ExistingApplicationTest.java</include>
                     <include>**/BeanOrderTest.java</include>
                     <include>**/ShutdownOrderTest.java</include>
+                    <include>**/SharedClientTest.java</include>
+                    <include>**/CommandLineVariablesTest.java</include>
                     <include>**/TwoRegistriesTest.java</include>
                     <include>**/DockerComposeTest.java</include>
                     <include>**/ServiceConnection*Test.java</include>

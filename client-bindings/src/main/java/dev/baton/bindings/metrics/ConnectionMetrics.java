@@ -2,6 +2,7 @@ package dev.baton.bindings.metrics;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.client.event.ListenerRegistration;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -9,8 +10,10 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -23,9 +26,10 @@ import java.util.concurrent.TimeUnit;
  *   <li>{@code baton.client.state.changes}: the number of state changes, with the new state in the {@code state} tag.
  * </ul>
  */
-public final class ConnectionMetrics implements MeterBinder {
+public final class ConnectionMetrics implements MeterBinder, AutoCloseable {
     private final BatonClient client;
     private final Tags tags;
+    private final List<ListenerRegistration> listeners = new CopyOnWriteArrayList<>();
 
     /**
      * Creates the metrics. Call {@link #bindTo} to register them.
@@ -68,11 +72,21 @@ public final class ConnectionMetrics implements MeterBinder {
                             .tags(tags.and("state", state.name()))
                             .register(registry));
         }
-        client.addConnectionStateListener(change -> {
+        listeners.add(client.addConnectionStateListener(change -> {
             Counter counter = entered.get(change.state());
             if (counter != null && !change.isInitial()) {
                 counter.increment();
             }
-        });
+        }));
+    }
+
+    /**
+     * Stops counting state changes, so that a client that outlives the registries no longer refers to their meters.
+     * Closes neither the client nor the registries.
+     */
+    @Override
+    public void close() {
+        // A mock of the client returns no registration.
+        listeners.stream().filter(Objects::nonNull).forEach(ListenerRegistration::close);
     }
 }

@@ -485,14 +485,17 @@ public final class RecipeContext {
     /**
      * Limits each current and future {@linkplain #await(Supplier) wait} with this client, because the application is shutting down.
      * A wait that lasts longer from now on fails as it would if the client were closed. Holders keep their locks.
+     *
+     * @param lifted ends the limit when it completes, also for the waits in progress
      */
-    public void limitWaits(Duration limit) {
-        blocking.waits()
-                .limit(call -> onTimeout(
-                        call,
-                        limit,
-                        () -> call.completeExceptionally(
-                                new ClientClosedException(errorContext("wait during shutdown", null), Applied.NO))));
+    public void limitWaits(Duration limit, CompletableFuture<?> lifted) {
+        Consumer<CompletableFuture<?>> failLater = call -> onTimeout(call, limit, () -> {
+            if (!lifted.isDone()) {
+                call.completeExceptionally(
+                        new ClientClosedException(errorContext("wait during shutdown", null), Applied.NO));
+            }
+        });
+        blocking.waits().limit(failLater, lifted);
     }
 
     /**

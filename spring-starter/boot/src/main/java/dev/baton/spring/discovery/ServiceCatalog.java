@@ -33,7 +33,8 @@ final class ServiceCatalog implements SmartLifecycle {
     private volatile @Nullable CoalescedTask update;
     private @Nullable ListenerRegistration states; // accessed only by start and stop, which never run concurrently
     private long heartbeats; // confined to the update thread
-    private long watchedSession; // confined to the update thread
+    private volatile long watchedSession;
+    private volatile ListenerRegistration registryWatch = () -> {};
     private volatile @Nullable List<String> names;
     private volatile boolean gaveUp;
 
@@ -116,7 +117,8 @@ final class ServiceCatalog implements SmartLifecycle {
         try {
             // Watch the whole registry recursively, because services that were never looked up, or not recently, have
             // no watch of their own.
-            client.addWatch(discovery.path(), AddWatchMode.PERSISTENT_RECURSIVE, event -> requestUpdate());
+            registryWatch =
+                    client.addWatch(discovery.path(), AddWatchMode.PERSISTENT_RECURSIVE, event -> requestUpdate());
             watchedSession = session;
         } catch (RequestInterruptedException e) {
             // An interrupt is not a registry failure. The interrupt flag is still set.
@@ -150,6 +152,8 @@ final class ServiceCatalog implements SmartLifecycle {
         if (running != null) {
             running.close();
         }
+        registryWatch.close(); // the client may outlive the context
+        watchedSession = 0;
     }
 
     @Override

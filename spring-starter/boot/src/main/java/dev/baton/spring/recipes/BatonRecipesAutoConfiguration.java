@@ -31,7 +31,7 @@ public final class BatonRecipesAutoConfiguration {
     }
 
     @Bean
-    ShutdownOrder batonShutdownOrder(ConfigurableListableBeanFactory beans) {
+    static ShutdownOrder batonShutdownOrder(ConfigurableListableBeanFactory beans) {
         return new ShutdownOrder(beans);
     }
 

@@ -5,7 +5,10 @@ import dev.baton.client.internal.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextClosedEvent;
@@ -17,9 +20,27 @@ import org.springframework.util.ClassUtils;
  *
  * <p>The dependencies are declared only at shutdown, when all beans are known. Earlier, they would also make Spring
  * destroy the application if it fails to create a lazy client.
+ *
+ * <p>A client can outlive the context, so the limit on its waits ends when this bean is destroyed. As a factory
+ * post-processor, it is created before the application's beans, and hence destroyed after them.
  */
-record ShutdownOrder(ConfigurableListableBeanFactory beans) implements ApplicationListener<ContextClosedEvent> {
+final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, BeanFactoryPostProcessor, DisposableBean {
     private static final String CONTAINER = "org.testcontainers.lifecycle.Startable";
+
+    private final ConfigurableListableBeanFactory beans;
+    private final CompletableFuture<Void> destroyed = new CompletableFuture<>();
+
+    ShutdownOrder(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    @Override
+    public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {}
+
+    @Override
+    public void destroy() {
+        destroyed.complete(null);
+    }
 
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
@@ -30,6 +51,7 @@ record ShutdownOrder(ConfigurableListableBeanFactory beans) implements Applicati
         Duration waitLimit =
                 RecipeLifecycle.stopTimeoutOf(event.getApplicationContext()).plusSeconds(1);
         List<String> outliving = clientsAndTheirServers();
+        outliving.addAll(singletonsOf(ShutdownOrder.class));
         String[] singletons = beans.getSingletonNames();
         for (String name : singletonsOf(BatonClient.class)) {
             // Newest first, which is Spring's own order, so that nothing moves except the client.
@@ -41,7 +63,7 @@ record ShutdownOrder(ConfigurableListableBeanFactory beans) implements Applicati
             // Closing no longer ends the wait of a task for a lock, and some beans wait for their tasks without a
             // limit.
             if (beans.getSingleton(name) instanceof BatonClient client && !RecipeContext.isMock(client)) {
-                RecipeContext.of(client).limitWaits(waitLimit);
+                RecipeContext.of(client).limitWaits(waitLimit, destroyed);
             }
         }
     }

@@ -44,7 +44,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * <p>New code does not need ShedLock: {@link dev.baton.spring.annotation.LeaderOnly} and
  * {@link dev.baton.spring.annotation.ClusterScheduled} offer more features.
  */
-public final class BatonLockProvider implements ExtensibleLockProvider {
+public final class BatonLockProvider implements ExtensibleLockProvider, AutoCloseable {
     private final BatonClient client;
     private final String root;
     private final MinimumCleaner cleaner;
@@ -59,6 +59,15 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
         this.client = client;
         this.root = root;
         this.cleaner = new MinimumCleaner(client, root);
+    }
+
+    /**
+     * Stops deleting expired znodes in the background, which otherwise goes on until the client is closed. Does not
+     * affect any lock. Spring calls this method on a bean.
+     */
+    @Override
+    public void close() {
+        cleaner.close();
     }
 
     /**

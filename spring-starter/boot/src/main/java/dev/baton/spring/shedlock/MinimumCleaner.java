@@ -54,6 +54,7 @@ final class MinimumCleaner {
     private long dueNanos;
     private long minDelayMillis = MIN_DELAY_MILLIS;
     private boolean started;
+    private boolean closed;
 
     MinimumCleaner(BatonClient client, String root) {
         this.client = client;
@@ -67,7 +68,7 @@ final class MinimumCleaner {
         return minimum.stat().mtime() + Long.parseLong(millis);
     }
 
-    /** Starts the periodic passes if they are not running yet. They stop when the client is closed. */
+    /** Starts the periodic passes if they are not running yet. They stop when this cleaner or the client is closed. */
     synchronized void start() {
         if (!started) {
             started = true;
@@ -77,6 +78,9 @@ final class MinimumCleaner {
 
     /** Ensures that a cleanup pass runs when a {@code lockAtLeastFor} znode expires. */
     synchronized void cleanAfter(long millis) {
+        if (closed) {
+            return;
+        }
         long delay = Math.min(MAX_DELAY_MILLIS, Math.max(minDelayMillis, millis));
         long due = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay);
         if (timer != null && dueNanos - System.nanoTime() > 0) {
@@ -89,6 +93,13 @@ final class MinimumCleaner {
         dueNanos = due;
         RecipeContext context = RecipeContext.of(client);
         timer = context.scheduleWhileOpen(Duration.ofMillis(delay), () -> context.runOffLoop(this::pass));
+    }
+
+    synchronized void close() {
+        closed = true;
+        if (timer != null) {
+            timer.cancel();
+        }
     }
 
     private void pass() {

@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 @BatonTest
 @Timeout(180)
@@ -136,5 +138,22 @@ class MinimumCleanerTest {
                 .unlock();
 
         await().atMost(Duration.ofSeconds(60)).until(() -> minimums().isEmpty());
+    }
+
+    @Test
+    @Tag("extended")
+    void aClosedContextStopsCleaningUpWithAClientThatOutlivesIt() {
+        write("of-a-dead-instance", 0);
+        new ApplicationContextRunner()
+                .withBean(LockProvider.class, () -> new BatonLockProvider(client, root))
+                .run(context -> context.getBean(LockProvider.class)
+                        .lock(task("own", Duration.ZERO))
+                        .orElseThrow()
+                        .unlock());
+
+        // The first pass would begin after five seconds.
+        await().during(Duration.ofSeconds(7))
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> !minimums().isEmpty());
     }
 }
