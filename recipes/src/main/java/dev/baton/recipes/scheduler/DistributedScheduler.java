@@ -49,12 +49,15 @@ public final class DistributedScheduler {
     private final String path;
     private final String instance;
     private final InstantSource clock;
+    private final JobPermits permits;
 
-    private DistributedScheduler(BatonClient client, String path, String instance, InstantSource clock) {
+    private DistributedScheduler(
+            BatonClient client, String path, String instance, InstantSource clock, JobPermits permits) {
         this.client = Objects.requireNonNull(client, "client");
         this.path = Arguments.path(path);
         this.instance = Arguments.notBlank("instance", instance);
         this.clock = Objects.requireNonNull(clock, "clock");
+        this.permits = permits;
     }
 
     /**
@@ -63,7 +66,8 @@ public final class DistributedScheduler {
      * @param instance the name of this instance, as recorded in the history
      */
     public static DistributedScheduler on(BatonClient client, String path, String instance) {
-        return new DistributedScheduler(client, path, instance, InstantSource.system());
+        return new DistributedScheduler(
+                client, path, instance, InstantSource.system(), new JobPermits(Integer.MAX_VALUE));
     }
 
     /**
@@ -72,13 +76,33 @@ public final class DistributedScheduler {
      * in the past.
      */
     public DistributedScheduler withClock(InstantSource newClock) {
-        return new DistributedScheduler(client, path, instance, newClock);
+        return new DistributedScheduler(client, path, instance, newClock, permits);
+    }
+
+    /**
+     * Returns a scheduler that runs at most the given number of jobs at once. By default, there is no limit. The limit
+     * is shared by all jobs of the returned scheduler and of its {@link #withClock} copies, so call this method once
+     * and keep the result.
+     *
+     * <p>Scheduled runs, manual runs and retries wait in the order in which they became due on this instance. A waiting
+     * job holds neither a thread nor its lock, so another instance can run it. The wait counts neither toward the
+     * {@linkplain JobSpec#withTimeout timeout} nor as a misfire, and is logged as a warning after a minute. If further
+     * times become due meanwhile, one run serves them all, except with {@link MisfirePolicy#RUN_ALL}.
+     *
+     * <p>A task that ignores its interrupt after a timeout, a cancellation or the loss of its lock stops counting
+     * toward the limit after its {@linkplain JobSpec#withGracePeriod grace period}.
+     *
+     * @throws IllegalArgumentException if the limit is less than 1
+     */
+    public DistributedScheduler withConcurrency(int limit) {
+        JobPermits limited = new JobPermits(Arguments.atLeast("concurrency", limit, 1));
+        return new DistributedScheduler(client, path, instance, clock, limited);
     }
 
     /** Schedules a job until the returned object is closed. A new job first runs at its next scheduled time. */
     public ScheduledJob schedule(JobSpec job, JobTask task) {
         Objects.requireNonNull(task, "task");
-        ScheduledJob scheduled = new ScheduledJob(client, path + "/" + job.name(), instance, clock, job, task);
+        ScheduledJob scheduled = new ScheduledJob(client, path + "/" + job.name(), instance, clock, permits, job, task);
         scheduled.start();
         return scheduled;
     }

@@ -17,7 +17,7 @@ final class JobJson {
 
     // List each field that is written below. Otherwise its stored value is copied after the new one, and replaces it.
     private static final Set<String> STATE_FIELDS = Set.of(
-            "cursor mode runRequested cancelRequested retry schedule next created unmet running lastSuccess history"
+            "cursor mode runRequested cancelRequested retry schedule next waiting created unmet running lastSuccess history"
                     .split(" "));
     private static final Set<String> RUN_FIELDS =
             Set.of("due started ended outcome instance token manual attempt message".split(" "));
@@ -37,6 +37,7 @@ final class JobJson {
             out.writeNumberField("retry", state.control().retryMillis());
             out.writeStringField("schedule", state.plan().schedule());
             out.writeNumberField("next", state.plan().nextMillis());
+            out.writeNumberField("waiting", state.plan().waitingMillis());
             out.writeNumberField("created", state.progress().createdMillis());
             out.writeNumberField("unmet", state.progress().unmetMillis());
             writeField(out, "running", state.running(), stored);
@@ -127,7 +128,9 @@ final class JobJson {
                         root.get("cancelRequested").asBoolean(false),
                         history.isEmpty() ? 0 : root.get("retry").asLong(0)),
                 new JobState.Plan(
-                        root.get("schedule").asText(), root.get("next").asLong(0)),
+                        root.get("schedule").asText(),
+                        root.get("next").asLong(0),
+                        root.get("waiting").asLong(0)),
                 new JobState.Progress(
                         root.get("created").asLong(0),
                         readOptionalRun(root.get("lastSuccess")),

@@ -2,6 +2,7 @@ package dev.baton.recipes.scheduler;
 
 import dev.baton.recipes.internal.node.RetryBackoff;
 import dev.baton.recipes.scheduler.JobState.Mode;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The write that records a failed or abandoned attempt also stores the time of the retry, so any instance can start
  * it. A retry takes the same path too, but has the lowest priority.
  *
+ * <p>Each attempt needs one of the instance's permits. The instance waits for it without the lock, and goes on reading
+ * the state, so that it notices if another one has done the run. Writes that start no run need no permit. One of them
+ * notes the wait in the state, so that no instance takes it for a misfire.
+ *
  * <p>The state names the schedule in effect, and only instances with that schedule start scheduled runs. An instance
  * installs its own schedule once when it joins or is rescheduled, and again whenever no live instance has the one in
  * effect. The state machine does no I/O and handles one event at a time.
@@ -44,6 +49,18 @@ final class JobMachine {
     interface Commands {
         /** Reads the job's state. The driver responds with {@link JobMachine#seen} or {@link JobMachine#failed}. */
         void read();
+
+        /**
+         * Returns whether the job has a permit to run. If not, the job joins the line or keeps its place, and the driver
+         * calls {@link JobMachine#permitted} once it has one.
+         */
+        boolean takePermit();
+
+        /** Gives up the job's permit or its place in the line, if it has either. */
+        void releasePermit();
+
+        /** Reports that the job has been waiting for a permit for a long time, and still is. */
+        void waitingLong(Duration time);
 
         /**
          * Tries to acquire the job's lock. The driver responds with {@link JobMachine#locked}, {@link JobMachine#busy}
@@ -98,6 +115,7 @@ final class JobMachine {
     private static final long READ_INTERVAL_MILLIS = 600_000;
     private static final long BUSY_MILLIS = 5_000;
     private static final long REFUSED_MILLIS = 1_000;
+    private static final long LONG_WAIT_MILLIS = 60_000;
 
     /** How often an instance whose schedule is not in effect checks whether it should take over. */
     private static final long STANDBY_MILLIS = 5_000;
@@ -120,6 +138,9 @@ final class JobMachine {
 
     /** The correction to this instance's clock for the current run. */
     private long offsetMillis;
+
+    /** Since when the job has been waiting for a permit, or 0 if it is not. */
+    private long queuedMillis;
 
     private boolean stopping;
 
@@ -191,6 +212,12 @@ final class JobMachine {
         if (phase == Phase.WAITING) {
             read(Phase.READING);
         }
+    }
+
+    /** Reports that the job has received the permit that it was waiting for. */
+    void permitted() {
+        queuedMillis = 0;
+        changed();
     }
 
     /** Reports that the initial delay is over. */
@@ -356,23 +383,67 @@ final class JobMachine {
 
     /**
      * Goes back to waiting if it is clear that no run is due. Otherwise takes the job's lock, which also reveals the
-     * server's time, so that the decision does not rest on the local clock alone.
+     * server's time, so that the decision does not rest on the local clock alone. A run needs a permit first.
      */
     private void plan(@Nullable JobState state, long nowMillis) {
         long idle = state == null || needsAttention(state, nowMillis)
                 ? 0
                 : Math.min(idleMillis(state, nowMillis), millisUntilRetry(state, nowMillis));
+        if (idle > 0 || (state != null && state.running() != null)) {
+            queuedMillis = 0; // the run that this instance may have waited for is no longer its to start
+        }
         if (idle > 0) {
             waitIdle(idle);
-        } else {
+        } else if (state == null
+                || needsBookkeeping(state, nowMillis)
+                || takePermit(nowMillis)
+                || mustNoteWait(skipLateness(state, nowMillis))) {
             phase = Phase.LOCKING;
             commands.tryLock();
+        } else {
+            waitForPermit(nowMillis);
         }
     }
 
+    private boolean takePermit(long nowMillis) {
+        boolean granted = commands.takePermit();
+        if (granted) {
+            queuedMillis = 0;
+        } else if (queuedMillis == 0) {
+            queuedMillis = nowMillis;
+        }
+        return granted;
+    }
+
+    private void waitForPermit(long nowMillis) {
+        if (nowMillis - queuedMillis >= LONG_WAIT_MILLIS) {
+            commands.waitingLong(Duration.ofSeconds((nowMillis - queuedMillis) / 1_000));
+        }
+        waitIdle(BUSY_MILLIS);
+    }
+
+    /** Returns whether a run that waits for a permit is so late that an instance could soon skip it. */
+    private boolean mustNoteWait(long lateness) {
+        return lateness > lateMillis / 2;
+    }
+
+    /** Returns how late the scheduled run is for {@link MisfirePolicy#SKIP}, or 0 if none is due or could be skipped. */
+    private long skipLateness(JobState state, long nowMillis) {
+        long idle = spec.misfire() == MisfirePolicy.SKIP ? idleMillis(state, nowMillis) : 1;
+        return idle > 0 ? 0 : lateness(state, dueTime(nowMillis + idle, nowMillis), nowMillis);
+    }
+
+    private static long lateness(JobState state, long dueMillis, long nowMillis) {
+        return nowMillis - Math.max(dueMillis, state.plan().waitingMillis());
+    }
+
     private boolean needsAttention(JobState state, long nowMillis) {
+        return needsBookkeeping(state, nowMillis) || (state.control().runRequested() && allowsManualRuns(state));
+    }
+
+    /** Returns whether the state may need a write that starts no run. */
+    private boolean needsBookkeeping(JobState state, long nowMillis) {
         return state.running() != null
-                || (state.control().runRequested() && allowsManualRuns(state))
                 || mustRestartSchedule(state)
                 || (isScheduling(state) && hasOwnSchedule(state) && isInFuture(state, nowMillis));
     }
@@ -471,7 +542,7 @@ final class JobMachine {
         } else if (mustRestartSchedule(state)) {
             restartSchedule(state, nowMillis);
         } else if (state.control().runRequested() && allowsManualRuns(state)) {
-            begin(state, newRun(nowMillis, /* manual= */ true, 1, nowMillis));
+            begin(state, state, newRun(nowMillis, /* manual= */ true, 1, nowMillis));
         } else if (isScheduling(state) && hasOwnSchedule(state) && mustRewind(state, nowMillis)) {
             rewind(state, nowMillis);
         } else {
@@ -509,7 +580,7 @@ final class JobMachine {
             runOnSchedule(state, nowMillis + idle, nowMillis);
         } else if (untilRetry <= 0) {
             JobRun failed = state.history().get(0);
-            begin(state, newRun(failed.due().toEpochMilli(), failed.manual(), failed.attempt() + 1, nowMillis));
+            begin(state, state, newRun(failed.due().toEpochMilli(), failed.manual(), failed.attempt() + 1, nowMillis));
         } else {
             unlock();
             waitIdle(Math.min(idle, untilRetry));
@@ -517,16 +588,19 @@ final class JobMachine {
     }
 
     private void runOnSchedule(JobState state, long next, long nowMillis) {
-        long latest = spec.misfire() == MisfirePolicy.RUN_ALL || spec.hasFixedDelay()
-                ? next
-                : latestTimeUpTo(next, nowMillis);
+        long latest = dueTime(next, nowMillis);
         JobState handled = state.handled(next, latest);
         JobRun run = newRun(latest, /* manual= */ false, 1, nowMillis);
-        if (spec.misfire() == MisfirePolicy.SKIP && nowMillis - latest > lateMillis) {
+        if (spec.misfire() == MisfirePolicy.SKIP && lateness(state, latest, nowMillis) > lateMillis) {
             recording = write(Phase.SKIPPING, handled.ended(run.endedAt(nowMillis, JobOutcome.MISSED, "")), nowMillis);
         } else {
-            begin(handled, run);
+            begin(state, handled, run);
         }
+    }
+
+    /** Returns the scheduled time to run, given the first one that is due. */
+    private long dueTime(long next, long nowMillis) {
+        return spec.misfire() == MisfirePolicy.RUN_ALL || spec.hasFixedDelay() ? next : latestTimeUpTo(next, nowMillis);
     }
 
     private JobRun newRun(long dueMillis, boolean manual, int attempt, long nowMillis) {
@@ -535,9 +609,26 @@ final class JobMachine {
         return new JobRun(due, now, Instant.EPOCH, JobOutcome.RUNNING, instance, token, "", manual, attempt);
     }
 
-    private void begin(JobState state, JobRun run) {
-        currentRun = run;
-        write(Phase.BEGINNING, state.started(run), run.started().toEpochMilli());
+    /**
+     * Starts a run, or waits for a permit if this instance has taken the lock without one.
+     *
+     * @param handled the state, with the cursor that it has once the run has started
+     */
+    private void begin(JobState state, JobState handled, JobRun run) {
+        long nowMillis = run.started().toEpochMilli();
+        if (takePermit(nowMillis)) {
+            currentRun = run;
+            write(Phase.BEGINNING, handled.started(run), nowMillis);
+            return;
+        }
+        long lateness = skipLateness(state, nowMillis);
+        // A manual run takes priority, and its wait must not bring back a scheduled run that is already missed.
+        if (mustNoteWait(lateness) && lateness <= lateMillis) {
+            write(Phase.SKIPPING, state.waitingAt(nowMillis), nowMillis);
+        } else {
+            unlock();
+            waitForPermit(nowMillis);
+        }
     }
 
     /**
@@ -640,6 +731,7 @@ final class JobMachine {
             return;
         }
         currentRun = null;
+        commands.releasePermit();
         if (token == 0) {
             retryAfterFailure(); // the lock was lost during the run; its next holder records that
             return;
@@ -708,7 +800,7 @@ final class JobMachine {
     }
 
     private void waitIdle(long millis) {
-        phase = Phase.WAITING;
+        rest();
         if (stopping) {
             finish();
         } else if (outdated) {
@@ -719,11 +811,19 @@ final class JobMachine {
     }
 
     private void retryAfterFailure() {
-        phase = Phase.WAITING;
+        rest();
         if (stopping) {
             finish();
         } else {
             commands.backOff();
+        }
+    }
+
+    /** Gives up an unused permit. A job that still waits for one keeps its place. */
+    private void rest() {
+        phase = Phase.WAITING;
+        if (queuedMillis == 0) {
+            commands.releasePermit();
         }
     }
 
@@ -737,6 +837,7 @@ final class JobMachine {
     private void finish() {
         if (phase != Phase.OVER) {
             phase = Phase.OVER;
+            commands.releasePermit();
             commands.finished();
         }
     }

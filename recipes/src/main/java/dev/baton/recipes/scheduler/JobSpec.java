@@ -189,7 +189,8 @@ public final class JobSpec {
      * Sets how long a task has to return after its timeout or a {@linkplain JobControl#cancel() cancellation}. The
      * default is ten seconds. The job then continues without it, and only a fence keeps it from interfering with later
      * runs. While three such tasks are still running on an instance, it leaves the job to the others. Use
-     * {@link JobContext#onCancel} to stop a call that ignores interrupts.
+     * {@link JobContext#onCancel} to stop a call that ignores interrupts. Such a task no longer counts toward the
+     * {@linkplain DistributedScheduler#withConcurrency concurrency limit}.
      */
     public JobSpec withGracePeriod(Duration newGracePeriod) {
         Arguments.notNegative("grace period", newGracePeriod);

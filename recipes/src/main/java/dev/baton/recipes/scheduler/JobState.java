@@ -25,7 +25,12 @@ record JobState(
 
     /** The initial state of a job, before any instance has started its schedule. */
     static final JobState NEW = new JobState(
-            0, null, List.of(), new Control(Mode.STARTING, false, false, 0), new Plan("", 0), new Progress(0, null, 0));
+            0,
+            null,
+            List.of(),
+            new Control(Mode.STARTING, false, false, 0),
+            new Plan("", 0, 0),
+            new Progress(0, null, 0));
 
     private static final int HISTORY_MAX = 50;
 
@@ -61,8 +66,10 @@ record JobState(
      * @param schedule its description; empty if no instance has recorded one
      * @param nextMillis the first scheduled time that has not been handled; 0 if unknown, {@link Long#MAX_VALUE} if
      *     there is none
+     * @param waitingMillis the latest time at which an instance is known to have waited for a permit to start a run
+     *     that was not yet missed, or 0
      */
-    record Plan(String schedule, long nextMillis) {}
+    record Plan(String schedule, long nextMillis, long waitingMillis) {}
 
     /**
      * The data needed for monitoring. It is kept separately from the history, which drops a success after 50 failures.
@@ -94,7 +101,11 @@ record JobState(
     }
 
     JobState withPlan(String schedule, long nextMillis) {
-        return new JobState(cursorMillis, running, history, control, new Plan(schedule, nextMillis), progress);
+        return with(new Plan(schedule, nextMillis, plan.waitingMillis()));
+    }
+
+    JobState waitingAt(long nowMillis) {
+        return with(new Plan(plan.schedule(), plan.nextMillis(), nowMillis));
     }
 
     /** Returns a copy with the creation time set, unless it already has one. */
@@ -188,6 +199,10 @@ record JobState(
 
     private JobState with(Control changed) {
         return new JobState(cursorMillis, running, history, changed, plan, progress);
+    }
+
+    private JobState with(Plan changed) {
+        return new JobState(cursorMillis, running, history, control, changed, progress);
     }
 
     private JobState with(Progress changed) {

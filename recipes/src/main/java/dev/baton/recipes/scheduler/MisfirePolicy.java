@@ -7,7 +7,8 @@ package dev.baton.recipes.scheduler;
 public enum MisfirePolicy {
     /**
      * Skips all missed runs and records them as a single history entry. If the latest one is at most a minute late, it
-     * runs instead, and the earlier ones are not recorded.
+     * runs instead, and the earlier ones are not recorded. A wait for the
+     * {@linkplain DistributedScheduler#withConcurrency concurrency limit} does not make a run late.
      */
     SKIP,
     /** Runs the job once, for the last missed time. */

@@ -7,6 +7,7 @@ import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Durations;
 import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
@@ -72,6 +73,8 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
     private final Executor steps;
 
     private final JobMachine machine;
+    private final JobPermits permits;
+    private final Runnable onPermit;
 
     /** Tells other instances that this one is alive, and which schedule it has. */
     private PersistentNode registration;
@@ -101,7 +104,14 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
     private volatile @Nullable JobAttempt attempt;
     private volatile boolean shutdownTimedOut;
 
-    ScheduledJob(BatonClient client, String path, String instance, InstantSource clock, JobSpec spec, JobTask task) {
+    ScheduledJob(
+            BatonClient client,
+            String path,
+            String instance,
+            InstantSource clock,
+            JobPermits permits,
+            JobSpec spec,
+            JobTask task) {
         super(client, path);
         this.steps = context.newWorker();
         this.clock = clock;
@@ -115,6 +125,8 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
         this.mutex = Mutex.on(this.client, path + "/lock", owner);
         this.registration = newRegistration();
         this.machine = new JobMachine(spec, MISFIRE_THRESHOLD.toMillis(), instance, new Commands());
+        this.permits = permits;
+        this.onPermit = () -> steps.execute(machine::permitted);
     }
 
     private PersistentNode newRegistration() {
@@ -444,6 +456,23 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
         }
 
         @Override
+        public boolean takePermit() {
+            return permits.take(onPermit);
+        }
+
+        @Override
+        public void releasePermit() {
+            permits.release(onPermit);
+        }
+
+        @Override
+        public void waitingLong(Duration time) {
+            failures.warn("a job has been waiting for " + Durations.format(time) + " because this instance runs as many"
+                    + " jobs as it may; raise the limit (baton.jobs.concurrency in Spring Boot), add instances, or"
+                    + " give the other jobs a timeout");
+        }
+
+        @Override
         public void tryLock() {
             if (tasks >= HUNG_TASKS_MAX) {
                 failures.warn(tasks + " runs of a job have ignored their interrupt and are still running; this instance"
@@ -490,6 +519,18 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
                     unrecordedSuccess = null;
                 }
                 machine.lost();
+                JobAttempt current = attempt;
+                if (current != null) {
+                    // Nobody can cancel this attempt any more, so it must not hold up the other jobs for good.
+                    context.onTimeout(
+                            current.ended,
+                            spec.gracePeriod(),
+                            () -> steps.execute(() -> {
+                                if (attempt == current) {
+                                    releasePermit();
+                                }
+                            }));
+                }
             }
         }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -97,6 +98,30 @@ class JobAttemptsIT extends RecipeSuite {
         assertThat(awaitEnded(second, 2))
                 .extracting(JobRun::instance, JobRun::attempt, JobRun::outcome)
                 .containsExactly(tuple("second", 2, JobOutcome.DONE), tuple("first", 1, JobOutcome.FAILED));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aTaskThatIgnoresItsInterruptDoesNotKeepItsPermit(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        DistributedScheduler scheduler =
+                DistributedScheduler.on(client, path, "a").withConcurrency(1);
+        Function<String, ScheduledJob> hanging = name -> closing(scheduler.schedule(
+                JobSpec.ofFixedDelay(name, Duration.ofDays(1_000)).withGracePeriod(Duration.ofMillis(10)), run -> {
+                    started.add(run);
+                    ignoreInterrupts(run);
+                }));
+        ScheduledJob cancelled = hanging.apply("cancelled");
+        cancelled.runNow();
+        nextAttempt();
+
+        hanging.apply("lost").runNow();
+        cancelled.cancel();
+        nextAttempt();
+
+        hanging.apply("last").runNow();
+        client.delete(path + "/lost/lock/" + children(kind, path + "/lost/lock").get(0));
+        nextAttempt();
     }
 
     @ParameterizedTest

@@ -123,6 +123,17 @@ class JobClocksTest {
         }
 
         @Override
+        public boolean takePermit() {
+            return true;
+        }
+
+        @Override
+        public void releasePermit() {}
+
+        @Override
+        public void waitingLong(Duration time) {}
+
+        @Override
         public void tryLock() {
             replies.add(() -> machine.locked(++token, serverError - error));
         }

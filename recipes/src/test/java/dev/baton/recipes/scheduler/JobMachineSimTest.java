@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Simulates several {@link JobMachine}s with random seeds. Clocks differ, writes have unknown outcomes, and instances
- * lose their locks during runs, crash and restart. No scheduled time may start two runs, and none may be skipped except
+ * wait for permits, lose their locks during runs, crash and restart. No scheduled time may start two runs, and none may be skipped except
  * by the misfire policy.
  */
 class JobMachineSimTest {
@@ -88,6 +88,9 @@ class JobMachineSimTest {
         final Deque<Request> requests = new ArrayDeque<>();
         final Deque<Runnable> answers = new ArrayDeque<>();
         final List<JobRun> working = new ArrayList<>();
+        final JobPermits permits = new JobPermits(1);
+        final Runnable onPermit = () -> answers.add(() -> machine.permitted());
+        final Runnable otherJob = () -> {};
         long wakeAt = Long.MAX_VALUE;
         long token;
         int version;
@@ -154,6 +157,19 @@ class JobMachineSimTest {
             }
 
             @Override
+            public boolean takePermit() {
+                return instance.permits.take(instance.onPermit);
+            }
+
+            @Override
+            public void releasePermit() {
+                instance.permits.release(instance.onPermit);
+            }
+
+            @Override
+            public void waitingLong(Duration time) {}
+
+            @Override
             public void tryLock() {
                 instance.commands.add("tryLock");
                 instance.requests.add((faults, fails) -> serveLock(instance, fails));
@@ -168,6 +184,9 @@ class JobMachineSimTest {
             @Override
             public void runTask(JobRun run) {
                 instance.commands.add("runTask");
+                require(!instance.permits.take(instance.otherJob), "runs beside another job", run);
+                instance.permits.release(instance.otherJob);
+                require(instance.permits.take(instance.onPermit), "runs without a permit", run);
                 require(instance.working.size() < 3, "works too much", run);
                 instance.working.add(run);
             }
@@ -218,6 +237,13 @@ class JobMachineSimTest {
                     case 0 -> loseLock(instance);
                     case 1 -> die(instance);
                     case 2 -> now += random.nextInt(40) == 0 ? 100_000 : random.nextInt(8_000);
+                    case 3 -> {
+                        if (random.nextInt(3) == 0) {
+                            instance.permits.take(instance.otherJob);
+                        } else {
+                            instance.permits.release(instance.otherJob);
+                        }
+                    }
                     default -> progress(instance, true);
                 }
             }
@@ -358,6 +384,7 @@ class JobMachineSimTest {
         private void die(Instance instance) {
             if (random.nextInt(3) == 0) {
                 release(instance);
+                instance.permits.release(instance.onPermit);
                 instance.requests.clear();
                 instance.answers.clear();
                 instance.working.clear();
@@ -367,6 +394,7 @@ class JobMachineSimTest {
         }
 
         void settle() {
+            instances.forEach(instance -> instance.permits.release(instance.otherJob));
             long end = now + 20 * EVERY;
             while (now < end) {
                 boolean moved = true;
@@ -376,6 +404,11 @@ class JobMachineSimTest {
                     for (Instance instance : instances) {
                         moved |= progress(instance, false);
                     }
+                }
+                for (Instance instance : instances) {
+                    boolean free = instance.permits.take(instance.otherJob);
+                    require(free || instance.token != 0, "rests with a permit", instance.machine);
+                    instance.permits.release(instance.otherJob);
                 }
                 now += 500;
             }

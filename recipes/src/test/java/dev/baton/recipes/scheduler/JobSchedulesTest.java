@@ -3,6 +3,7 @@ package dev.baton.recipes.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.recipes.scheduler.JobState.Mode;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests schedule changes, pauses, manual runs and retries over several days of virtual time, starting on January 1 at
@@ -467,6 +469,162 @@ class JobSchedulesTest {
         assertThat(runs).containsExactly("01T03:00", "02T03:00", "02T03:00 #2 at 02T04:00");
     }
 
+    private Instance busyInstance(JobSpec spec) {
+        Instance instance = new Instance(spec);
+        assertThat(instance.startOtherJob()).isTrue();
+        return instance;
+    }
+
+    @ParameterizedTest
+    @EnumSource(MisfirePolicy.class)
+    void aWaitForAPermitIsLoggedButIsNoMisfire(MisfirePolicy misfire) {
+        Instance busy = busyInstance(AT_3.withMisfire(misfire));
+        runUntil("01T03:00:59");
+        assertThat(busy.longWaits).isEmpty();
+        runUntil("01T04:00");
+        assertThat(busy.longWaits).startsWith(Duration.ofMinutes(1)).endsWith(Duration.ofHours(1));
+        assertThat(runs).isEmpty();
+        assertThat(locked).isFalse();
+
+        busy.endOtherJob();
+
+        assertThat(runs).containsExactly("01T03:00");
+        assertThat(busy.startOtherJob()).isTrue();
+    }
+
+    @Test
+    void aFreeInstanceRunsTheJobOnTimeAndTheWaiterDoesNotRepeatIt() {
+        Instance busy = busyInstance(AT_3);
+        new Instance(AT_3);
+        runUntil("01T03:00");
+        assertThat(runs).containsExactly("01T03:00");
+
+        busy.endOtherJob();
+
+        assertThat(busy.startOtherJob()).isTrue();
+        runUntil("01T04:00");
+        assertThat(runs).containsExactly("01T03:00");
+    }
+
+    @Test
+    void aWaiterLeavesTheLineWhileAnotherInstanceRunsTheJob() {
+        Instance busy = busyInstance(AT_3);
+        new Instance(AT_3);
+        hanging = true;
+        runUntil("01T03:10");
+
+        busy.permits.release(busy.otherJob);
+
+        assertThat(busy.startOtherJob()).isTrue();
+        assertThat(busy.longWaits).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"01T04:00:20,DONE", "01T04:02,MISSED"})
+    void anotherInstanceSkipsARunOnlyIfNobodyHasWaitedForItLately(String start, JobOutcome expected)
+            throws IOException {
+        JobSpec skipping = AT_3.withMisfire(MisfirePolicy.SKIP);
+        Instance busy = busyInstance(skipping);
+        runUntil("01T04:00");
+        busy.close();
+        runUntil(start);
+        state = JobJson.read(JobJson.write(Objects.requireNonNull(state), new byte[0]));
+
+        new Instance(skipping);
+
+        assertThat(status().history()).extracting(JobRun::outcome).containsExactly(expected);
+    }
+
+    @Test
+    void aWaitDoesNotBringBackARunThatWasAlreadyMissed() {
+        JobSpec skipping = AT_3.withMisfire(MisfirePolicy.SKIP);
+        Instance busy = busyInstance(skipping);
+        now = time("01T03:05").toEpochMilli();
+
+        operate(JobState::requested);
+        runUntil("01T03:10");
+        busy.endOtherJob();
+
+        assertThat(runs).containsExactly("01T03:10 manual");
+        assertThat(status().history().get(0).outcome()).isEqualTo(JobOutcome.MISSED);
+    }
+
+    @Test
+    void aScheduledRunIsNotMissedBehindAManualRunThatWaits() {
+        Instance busy = busyInstance(AT_3.withMisfire(MisfirePolicy.SKIP));
+        runUntil("01T02:59");
+        operate(JobState::requested);
+        runUntil("01T03:10");
+
+        busy.endOtherJob();
+
+        assertThat(runs).containsExactly("01T03:10 manual", "01T03:00");
+    }
+
+    @Test
+    void aRetryNeedsAPermit() {
+        Instance instance =
+                new Instance(AT_3.withMaxAttempts(2).withBackoff(Duration.ofMinutes(1), Duration.ofMinutes(1)));
+        outcome = JobOutcome.FAILED;
+        runUntil("01T03:00");
+        assertThat(instance.startOtherJob()).isTrue();
+        runUntil("01T03:10");
+
+        instance.endOtherJob();
+
+        assertThat(runs).containsExactly("01T03:00", "01T03:00 #2 at 01T03:10");
+    }
+
+    @Test
+    void bookkeepingNeedsNoPermit() {
+        Instance crashing = new Instance(AT_3);
+        Instance busy = busyInstance(AT_3);
+        hanging = true;
+        runUntil("01T03:01");
+        instances.remove(crashing);
+        locked = false;
+        runUntil("01T03:02");
+        assertThat(status().history()).extracting(JobRun::outcome).containsExactly(JobOutcome.ABANDONED);
+
+        busy.reschedule(AT_9);
+
+        assertThat(status().nextRun()).contains(time("01T09:00"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"close", "pause", "reschedule", "busy lock"})
+    void aWaitThatEndsWithoutARunKeepsNoPermit(String end) {
+        Instance busy = busyInstance(AT_3);
+        runUntil("01T03:01");
+        switch (end) {
+            case "close" -> busy.close();
+            case "pause" -> operate(job -> job.withMode(Mode.PAUSED));
+            case "reschedule" -> busy.reschedule(AT_9);
+            default -> locked = true;
+        }
+        assertThat(instances.isEmpty()).as("closed").isEqualTo(end.equals("close"));
+
+        busy.endOtherJob();
+
+        assertThat(runs).isEmpty();
+        assertThat(busy.startOtherJob()).isTrue();
+    }
+
+    @Test
+    void aJobKeepsItsPlaceInTheLineWhileItNotesItsWait() {
+        Instance busy = busyInstance(AT_3.withMisfire(MisfirePolicy.SKIP));
+        runUntil("01T03:00");
+        busy.permits.take(() -> runs.add("a later job"));
+        locked = true; // as by another instance that notes its wait
+        runUntil("01T03:00:40");
+        locked = false;
+        runUntil("01T03:05");
+
+        busy.endOtherJob();
+
+        assertThat(runs).containsExactly("01T03:00", "a later job");
+    }
+
     private static JobSpec at3FailingOn(IntPredicate failingCall) {
         Cron cron = new Cron("0 3 * * *");
         AtomicInteger calls = new AtomicInteger();
@@ -528,11 +686,16 @@ class JobSchedulesTest {
         JobSpec spec;
         final JobMachine machine;
         final List<JobRun> reported = new ArrayList<>();
+        final List<Duration> longWaits = new ArrayList<>();
+        final JobPermits permits = new JobPermits(1);
+        final Runnable otherJob = () -> {};
+        final Runnable onPermit;
         long wakeAt = Long.MAX_VALUE;
 
         Instance(JobSpec spec) {
             this.spec = spec;
             machine = new JobMachine(spec, 60_000, "instance", this);
+            onPermit = () -> replies.add(machine::permitted);
             instances.add(this);
             machine.registered();
             deliverReplies();
@@ -562,6 +725,31 @@ class JobSchedulesTest {
                                             .schedule()
                                             .equals(state.plan().schedule())),
                     now));
+        }
+
+        /** Lets another job take the instance's only permit, and returns whether it was free. */
+        boolean startOtherJob() {
+            return permits.take(otherJob);
+        }
+
+        void endOtherJob() {
+            permits.release(otherJob);
+            deliverReplies();
+        }
+
+        @Override
+        public boolean takePermit() {
+            return permits.take(onPermit);
+        }
+
+        @Override
+        public void releasePermit() {
+            permits.release(onPermit);
+        }
+
+        @Override
+        public void waitingLong(Duration time) {
+            longWaits.add(time);
         }
 
         @Override

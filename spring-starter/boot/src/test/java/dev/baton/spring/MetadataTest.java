@@ -109,6 +109,7 @@ class MetadataTest {
     private static final List<String> SWITCHES = List.of(
             "baton.enabled",
             "baton.discovery.enabled",
+            "baton.jobs.concurrency",
             "baton.jobs.enabled",
             "baton.metrics.detailed",
             "baton.tracing.enabled",

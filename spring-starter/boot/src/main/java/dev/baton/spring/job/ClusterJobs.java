@@ -11,6 +11,7 @@ import dev.baton.recipes.scheduler.JobSpec;
 import dev.baton.recipes.scheduler.JobTask;
 import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.spring.annotation.ClusterScheduled;
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Annotated;
 import dev.baton.spring.intercept.AnnotatedMethods;
 import dev.baton.spring.intercept.GuardedCall;
@@ -85,6 +86,7 @@ final class ClusterJobs
     private final Supplier<String> root;
     private final String instance;
     private final boolean enabled;
+    private final int concurrency;
     private final Supplier<ObservationRegistry> observations;
     private final Map<String, Job> found = new ConcurrentHashMap<>();
 
@@ -120,6 +122,7 @@ final class ClusterJobs
     private @Nullable ConfigurableApplicationContext context;
 
     // guarded by this
+    private @Nullable DistributedScheduler scheduler; // kept, because its jobs share the concurrency limit
     private boolean running;
     private long startNanos;
     private boolean changing;
@@ -137,9 +140,16 @@ final class ClusterJobs
         this.beans = beans;
         this.root = SingletonSupplier.of(() -> ScopedPath.of(environment, "jobs", "@ClusterScheduled"))::obtain;
         this.instance = instance;
-        this.enabled = Binder.get(environment)
-                .bindOrCreate("baton.jobs", BatonJobProperties.class)
-                .enabled();
+        BatonJobProperties properties = Binder.get(environment).bindOrCreate("baton.jobs", BatonJobProperties.class);
+        this.enabled = properties.enabled();
+        this.concurrency = Objects.requireNonNullElse(properties.concurrency(), Integer.MAX_VALUE);
+        if (concurrency < 1) {
+            throw new BatonConfigurationException(
+                    "baton.jobs.concurrency",
+                    String.valueOf(concurrency),
+                    "must be at least 1",
+                    "Remove the property for no limit, or set baton.jobs.enabled=false to run no jobs on this instance.");
+        }
         ObjectProvider<ObservationRegistry> registry = beans.getBeanProvider(ObservationRegistry.class);
         this.observations = () -> registry.getIfUnique(() -> ObservationRegistry.NOOP);
     }
@@ -393,12 +403,15 @@ final class ClusterJobs
         if (client == null) {
             return;
         }
-        DistributedScheduler scheduler = DistributedScheduler.on(client, root.get(), instance);
+        String path = root.get();
         JobInspector inspector = JobInspector.on(client);
         List<ScheduledJob> disabled = new ArrayList<>();
         synchronized (this) {
             if (!running) {
                 return;
+            }
+            if (scheduler == null) {
+                scheduler = DistributedScheduler.on(client, path, instance).withConcurrency(concurrency);
             }
             specs.forEach((name, spec) -> {
                 if (scheduled.get(name) instanceof ScheduledJob current) {
@@ -410,8 +423,8 @@ final class ClusterJobs
                     scheduled.put(
                             name,
                             enabled
-                                    ? schedule(scheduler, Objects.requireNonNull(found.get(name)), spec.get())
-                                    : inspector.job(root.get() + "/" + name));
+                                    ? schedule(Objects.requireNonNull(found.get(name)), spec.get())
+                                    : inspector.job(path + "/" + name));
                 }
             });
         }
@@ -421,10 +434,11 @@ final class ClusterJobs
         });
     }
 
-    private ScheduledJob schedule(DistributedScheduler scheduler, Job job, JobSpec spec) {
+    private ScheduledJob schedule(Job job, JobSpec spec) {
         // The initial delay counts from when the application became ready, even if the job is enabled later.
         Duration left = job.initialDelay().minusNanos(System.nanoTime() - startNanos);
-        return scheduler.schedule(spec.withInitialDelay(left.isNegative() ? Duration.ZERO : left), new Task(job));
+        return Objects.requireNonNull(scheduler)
+                .schedule(spec.withInitialDelay(left.isNegative() ? Duration.ZERO : left), new Task(job));
     }
 
     /** Lets the current run finish, and keeps the job in the registry so that an operator can still cancel that run. */
@@ -456,7 +470,7 @@ final class ClusterJobs
     private void observe(Job job, JobContext run, Consumer<Throwable> onFailure) throws Exception {
         Observation observation = Observation.createNotStarted("baton.job.run", observations.get())
                 .contextualName("run job " + job.name())
-                .lowCardinalityKeyValue("job", job.name());
+                .lowCardinalityKeyValue("name", job.name()); // Prometheus reserves the label "job"
         runs.put(run, job.name());
         starting.add(run);
         try {

@@ -26,12 +26,16 @@ import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.testing.BatonTest;
 import dev.baton.testing.ConnectString;
+import io.micrometer.common.KeyValue;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -197,11 +201,72 @@ class JobRunsTest {
         });
     }
 
+    static class Late {
+        @Autowired
+        private Works works;
+
+        @ClusterScheduled(name = "late", fixedDelayString = TEN_YEARS)
+        public CompletionStage<String> run() {
+            return works.start(CurrentLease.get());
+        }
+    }
+
+    @Test
+    void allJobsShareTheConcurrencyLimitButDirectCallsDoNot() {
+        runner.withBean(Jobs.class)
+                .withBean(CleanUp.class)
+                .withPropertyValues("baton.jobs.concurrency=1")
+                .run(context -> {
+                    job(context, "future").runNow();
+                    Work first = works.next();
+                    // A job that is scheduled later, as after a refresh.
+                    context.getAutowireCapableBeanFactory().createBean(Late.class);
+                    job(context, "late").runNow();
+                    assertThat(context.getBean(CleanUp.class).deleteOldOrders()).isEqualTo(7);
+                    await().pollInterval(Duration.ofMillis(5))
+                            .during(Duration.ofMillis(200))
+                            .atMost(PATIENCE)
+                            .until(works.started::isEmpty);
+
+                    first.result().complete("done");
+
+                    works.next().result().complete("done");
+                    assertThat(ended("late", 1).get(0).outcome()).isEqualTo(JobOutcome.DONE);
+                });
+    }
+
+    @Test
+    void aConcurrencyBelowOneIsRefused() {
+        runner.withPropertyValues("baton.jobs.concurrency=0")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessage("baton.jobs.concurrency=0: must be at least 1"));
+    }
+
     static class CleanUp {
         @ClusterScheduled(name = "count", fixedDelayString = TEN_YEARS)
         public int deleteOldOrders() {
             return 7;
         }
+    }
+
+    @Test
+    void aRunIsObservedUnderATagThatPrometheusDoesNotReserve() {
+        List<Observation.Context> observed = new CopyOnWriteArrayList<>();
+        ObservationRegistry observations = ObservationRegistry.create();
+        observations.observationConfig().observationHandler(observed::add);
+        runner.withBean(CleanUp.class)
+                .withBean(ObservationRegistry.class, () -> observations)
+                .run(context -> {
+                    job(context, "count").runNow();
+                    ended("count", 1);
+                    assertThat(observed)
+                            .filteredOn(run -> "baton.job.run".equals(run.getName()))
+                            .flatExtracting(run ->
+                                    run.getLowCardinalityKeyValues().stream().toList())
+                            .containsExactly(KeyValue.of("name", "count"));
+                });
     }
 
     @Test
