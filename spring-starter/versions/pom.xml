@@ -241,6 +241,8 @@
                     <include>**/BeanOrderTest.java</include>
                     <include>**/SelfInvocationsTest.java</include>
                     <include>**/ShutdownOrderTest.java</include>
+                    <include>**/SharedClientTest.java</include>
+                    <include>**/CommandLineVariablesTest.java</include>
                     <include>**/TwoRegistriesTest.java</include>
                     <include>**/DockerComposeTest.java</include>
                     <include>**/ServiceConnection*Test.java</include>
