@@ -37,6 +37,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *   <li><b>Errors:</b> the scheduler logs an exception and adds it to the history of the job. A run that fails and
  *       will not be retried is logged at ERROR, unless an operator has cancelled it.
  *   <li><b>Fencing token:</b> available from {@link CurrentLease#fencingToken()}. It increases with each attempt.
+ *   <li><b>Concurrency:</b> {@code baton.jobs.concurrency} limits how many jobs run at once on this instance. The wait
+ *       counts neither as a misfire nor toward the timeout. Direct calls do not count.
  *   <li><b>Switch:</b> with {@code baton.jobs.enabled=false}, this instance schedules nothing. Direct calls still work.
  * </ul>
  *

@@ -22,10 +22,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  *   <li><b>Outcome:</b> the item is acknowledged when the method returns, or when the {@code Future} or
  *       {@code CompletionStage} that it returns has completed. After an exception it is retried, and becomes a dead
  *       letter after the last attempt.
- *   <li><b>Locks:</b> if the method's own {@link ClusterLock} is busy or cannot be acquired for another reason, the item
+ *   <li><b>Locks:</b> if the method's own {@link ClusterLock} is busy or the servers are unavailable, the item
  *       is redelivered later, and the attempt does not count. Other items overtake it. After a wait has timed out, the
- *       listener waits at most 50 ms for its locks, for five times as long as that wait. A
- *       {@link LockNotAcquiredException} from inside the method is an ordinary failure.
+ *       listener waits at most 50 ms for its locks, for five times as long as that wait. A lock that an ACL forbids, an
+ *       invalid key and a {@link LockNotAcquiredException} from inside the method are ordinary failures.
  *   <li><b>Transactions:</b> the call goes through the bean's proxy, so a {@code @Transactional} method commits before
  *       the acknowledgment. The item is the {@link CurrentLease}, so the database fence applies.
  *       In a transaction, {@code WorkItem.ack()} takes effect when the method ends, and only if the transaction has

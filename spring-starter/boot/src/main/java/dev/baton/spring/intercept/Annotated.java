@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -32,11 +31,14 @@ public final class Annotated {
                 .toList();
     }
 
-    /** Returns whether a method or the class of its bean has an annotation, which need not be on the class path. */
-    public static boolean isPresent(Class<?> type, Method method, String annotation) {
-        return Stream.of(method, type)
-                .map(element -> MergedAnnotations.from(element, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY))
-                .anyMatch(annotations -> annotations.isPresent(annotation));
+    /** Finds an annotation on a method, or else on the class of its bean. It need not be on the class path. */
+    public static MergedAnnotation<?> find(Class<?> type, Method method, String annotation) {
+        MergedAnnotation<?> own = MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
+                .get(annotation);
+        return own.isPresent()
+                ? own
+                : MergedAnnotations.from(type, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
+                        .get(annotation);
     }
 
     /** Returns the position of the parameter that a SpEL variable such as {@code id} or {@code p0} names, or -1. */

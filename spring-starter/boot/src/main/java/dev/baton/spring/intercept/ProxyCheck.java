@@ -77,12 +77,23 @@ public final class ProxyCheck {
 
     /** Rejects advice that runs inside a lock, and moves the method's work out of it. */
     public static void checkWorkStaysInLock(Class<?> type, Method method, Class<? extends Annotation> annotation) {
-        if (Annotated.isPresent(type, method, "io.github.resilience4j.timelimiter.annotation.TimeLimiter")) {
+        if (Annotated.find(type, method, "io.github.resilience4j.timelimiter.annotation.TimeLimiter")
+                .isPresent()) {
             throw Annotated.refusal(
                     annotation,
                     method,
                     "Resilience4j's @TimeLimiter would release the lock while the work continues",
                     "Put @TimeLimiter on the caller, in another bean. For a job, set the timeout of @ClusterScheduled.");
+        }
+        var bulkhead = Annotated.find(type, method, "io.github.resilience4j.bulkhead.annotation.Bulkhead");
+        if (bulkhead.getValue("type").map(String::valueOf).orElse("").equals("THREADPOOL")
+                && Annotated.find(type, method, "org.springframework.transaction.annotation.Transactional")
+                        .isPresent()) {
+            throw Annotated.refusal(
+                    annotation,
+                    method,
+                    "Resilience4j's @Bulkhead would run the transaction on another thread, where it is not fenced",
+                    "Put @Bulkhead on the caller, in another bean, or use its type SEMAPHORE.");
         }
     }
 

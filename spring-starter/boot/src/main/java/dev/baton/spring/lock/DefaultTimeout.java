@@ -40,6 +40,8 @@ final class DefaultTimeout {
     private boolean isUnattended(GuardedCall call) {
         return unattended.computeIfAbsent(
                 new MethodClassKey(call.method(), call.type()),
-                absent -> UNATTENDED.stream().anyMatch(name -> Annotated.isPresent(call.type(), call.method(), name)));
+                absent -> UNATTENDED.stream()
+                        .anyMatch(name ->
+                                Annotated.find(call.type(), call.method(), name).isPresent()));
     }
 }

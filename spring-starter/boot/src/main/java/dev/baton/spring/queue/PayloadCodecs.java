@@ -3,11 +3,16 @@ package dev.baton.spring.queue;
 import dev.baton.client.DataCodec;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ObjectUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Serializes payloads with the application's JSON mapper. Jackson 2 and 3 have the same methods in different packages, so
@@ -19,6 +24,9 @@ final class PayloadCodecs {
             "tools.jackson.databind.json.JsonMapper",
             "tools.jackson.databind.ObjectMapper",
             "com.fasterxml.jackson.databind.ObjectMapper");
+
+    private static final byte[] EMPTY_OBJECT = {'{', '}'};
+    private static final String REMEDY = "add getters, or make it a record";
 
     private final ListableBeanFactory beans;
 
@@ -34,7 +42,28 @@ final class PayloadCodecs {
     }
 
     byte[] encode(Object payload) {
-        return byClass.get(payload.getClass()).encode(payload);
+        Class<?> type = payload.getClass();
+        byte[] item = byClass.get(type).encode(payload);
+        // Jackson does not refuse a class that has any annotation, as each Kotlin class has.
+        if (Arrays.equals(item, EMPTY_OBJECT) && !type.isRecord() && hasNoGetter(type)) {
+            ReflectionUtils.doWithFields(type, field -> {
+                boolean data = !Modifier.isStatic(field.getModifiers()) && !Modifier.isTransient(field.getModifiers());
+                if (data
+                        && field.getAnnotations().length == 0
+                        && field.trySetAccessible()
+                        && !ObjectUtils.isEmpty(field.get(payload))) {
+                    throw new IllegalArgumentException("a payload of type " + type.getName() + " would be stored as {},"
+                            + " without its field " + field.getName() + "; " + REMEDY);
+                }
+            });
+        }
+        return item;
+    }
+
+    private static boolean hasNoGetter(Class<?> type) {
+        return Arrays.stream(BeanUtils.getPropertyDescriptors(type))
+                .allMatch(property ->
+                        property.getReadMethod() == null || property.getName().equals("class"));
     }
 
     /**
@@ -93,7 +122,7 @@ final class PayloadCodecs {
         } catch (InvocationTargetException e) {
             // Jackson advises disabling FAIL_ON_EMPTY_BEANS, which would lose the payload's fields.
             String problem = String.valueOf(e.getTargetException().getMessage())
-                    .replaceFirst("to avoid exception, disable [^)]*", "add getters, or make it a record");
+                    .replaceFirst("to avoid exception, disable [^)]*", REMEDY);
             throw new IllegalArgumentException("the JSON mapper rejected the payload: " + problem, e.getCause());
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);

@@ -21,8 +21,7 @@ import org.springframework.util.function.SingletonSupplier;
  *
  * <p>A queue is a name below {@code /queues}, or an absolute path. A {@code byte[]} is stored as is, a {@code String}
  * as UTF-8, and any other payload as JSON from the application's Jackson mapper. An object in which Jackson finds no
- * properties is refused with an {@link IllegalArgumentException}, because it would arrive empty, unless it is a record
- * or its class has an annotation.
+ * properties is refused with an {@link IllegalArgumentException}, because it would arrive empty.
  *
  * <p>An item from {@link #put} stays in the queue if the surrounding transaction rolls back, and a listener can get it
  * before that transaction commits. {@link #putAfterCommit} avoids both. For work that is due much later, or that may

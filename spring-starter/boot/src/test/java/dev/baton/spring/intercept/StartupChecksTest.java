@@ -11,6 +11,7 @@ import dev.baton.spring.internal.BaseInAnotherPackage;
 import dev.baton.spring.job.BatonJobAutoConfiguration;
 import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
+import io.github.resilience4j.bulkhead.annotation.Bulkhead;
 import io.github.resilience4j.timelimiter.annotation.TimeLimiter;
 import java.time.LocalDate;
 import java.util.List;
@@ -51,6 +52,7 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.context.request.async.DeferredResult;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -510,6 +512,35 @@ class StartupChecksTest {
 
         @ClusterLock(name = "x")
         public void unrelated() {}
+    }
+
+    static class TransactionInAPool {
+        @ClusterLock(name = "x")
+        @Bulkhead(name = "x", type = Bulkhead.Type.THREADPOOL)
+        @Transactional
+        public CompletableFuture<Void> work() {
+            return null;
+        }
+    }
+
+    static class HarmlessBulkheads {
+        @ClusterLock(name = "x")
+        @Bulkhead(name = "x")
+        @Transactional
+        public void onThisThread() {}
+
+        @ClusterLock(name = "x")
+        @Bulkhead(name = "x", type = Bulkhead.Type.THREADPOOL)
+        public CompletableFuture<Void> withoutTransaction() {
+            return null;
+        }
+    }
+
+    @Test
+    void aBulkheadMustNotMoveTheTransactionToAnotherThread() {
+        assertFails(runner.withBean(TransactionInAPool.class), "Put @Bulkhead on the caller");
+        runner.withBean(HarmlessBulkheads.class)
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -76,10 +80,37 @@ class PayloadCodecsTest {
         assertThatIllegalArgumentException().isThrownBy(() -> codecs.encode(new Reminder()));
     }
 
-    @Test
-    void aJackson2MapperMayAllowEmptyObjectsOnPurpose() {
-        ObjectMapper lenient = new ObjectMapper().disable(SerializationFeature.FAIL_ON_EMPTY_BEANS);
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    static final class AnnotatedReminder {
+        final String order = "A-7";
+    }
 
-        assertThat(codecs(lenient).encode(new Reminder())).asString().isEqualTo("{}");
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    static final class Options {
+        public String color;
+
+        @JsonIgnore
+        final String cached = "x";
+    }
+
+    @ParameterizedTest
+    @MethodSource("mappers")
+    void anAnnotationOnTheClassDoesNotLetItsFieldsVanish(Object mapper) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> codecs(mapper).encode(new AnnotatedReminder()))
+                .withMessageContainingAll("its field order", "add getters");
+        for (Object empty : List.of(new Options(), "{}", new byte[] {'{', '}'}, new HashMap<>())) {
+            assertThat(codecs(mapper).encode(empty)).asString().isEqualTo("{}");
+        }
+    }
+
+    static final class Signal {}
+
+    @Test
+    void aLenientJackson2MapperMayWriteAnObjectWithoutFields() {
+        PayloadCodecs codecs = codecs(new ObjectMapper().disable(SerializationFeature.FAIL_ON_EMPTY_BEANS));
+
+        assertThat(codecs.encode(new Signal())).asString().isEqualTo("{}");
+        assertThatIllegalArgumentException().isThrownBy(() -> codecs.encode(new Reminder()));
     }
 }
