@@ -204,8 +204,7 @@ final class ClusterJobs
         Annotated.beanTypes(beans).forEach((name, type) -> {
             if (annotated.existIn(type)) {
                 Object bean = beans.getBean(name);
-                // Process the bean explicitly, because post-processors see neither the proxy of a @RefreshScope bean
-                // nor beans that were created before them.
+                // Process the bean explicitly, because post-processors do not see the proxy of a @RefreshScope bean.
                 if (!beansWithJobs.contains(name)) {
                     postProcessAfterInitialization(bean, name);
                 }

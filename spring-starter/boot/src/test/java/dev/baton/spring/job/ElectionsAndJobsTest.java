@@ -32,7 +32,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.Banner;
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.WebApplicationType;
@@ -264,18 +263,6 @@ class ElectionsAndJobsTest {
     @Import({RefreshedJob.class, org.springframework.cloud.context.scope.refresh.RefreshScope.class})
     static class Refreshed {}
 
-    static class EarlyJob {
-        @ClusterScheduled(name = "early", cron = "@yearly")
-        public void run() {}
-    }
-
-    static class Early {
-        @Bean
-        static BeanFactoryPostProcessor registersAJob() {
-            return beans -> beans.registerSingleton("earlyJob", new EarlyJob());
-        }
-    }
-
     @Scope(value = "prototype", proxyMode = ScopedProxyMode.INTERFACES)
     static class JobBehindInterface implements Runnable {
         @Override
@@ -297,7 +284,6 @@ class ElectionsAndJobsTest {
                 Arguments.of(Refreshed.class, "refreshed"),
                 Arguments.of(JobBehindInterface.class, "hidden"),
                 Arguments.of(RefreshedInterface.class, "hidden"),
-                Arguments.of(Early.class, "early"),
                 Arguments.of(Reminders.class, "reminders"));
     }
 

@@ -268,6 +268,6 @@ class LockObservationsTest {
         // Wait for a complete run, because the list may have been cleared in the middle of one.
         await("a whole run")
                 .atMost(PATIENCE)
-                .until(() -> ENDED.containsAll(List.of("run job clean-up job=clean-up", "run job clean-up > query")));
+                .until(() -> ENDED.containsAll(List.of("run job clean-up name=clean-up", "run job clean-up > query")));
     }
 }

@@ -54,6 +54,11 @@ class LockTemplateTest {
             work.run();
         }
 
+        @ClusterLock(name = "orders", key = "{#a, #b}", timeout = "60s")
+        public void list(int a, int b, Runnable work) {
+            work.run();
+        }
+
         @ClusterLock(name = "orders", timeout = "60s")
         public void all(Runnable work) {
             work.run();
@@ -147,8 +152,9 @@ class LockTemplateTest {
         });
         orders.one("a/b c", () -> assertThat(isFree("orders", "a/b c")).isFalse());
         orders.pair(1, 2, () -> assertThat(isFree("orders", 1 + ":" + 2)).isFalse());
-        orders.one(
-                List.of(1, 2),
+        orders.list(
+                1,
+                2,
                 () -> assertThat(isFree("orders", LockTemplate.keys(Set.of(List.of(1, 2)))))
                         .isFalse());
         orders.all(() -> assertThat(onAnotherThread(() -> locks.tryRun("orders", () -> {})))

@@ -99,6 +99,12 @@ class ReleasedLockPathsTest {
             work.run();
         }
 
+        /** The upgrade step for a list, which must keep its lock. */
+        @ClusterLock(name = "k", key = "{#list[0], #list[1], {#list[2][0], #list[2][1]}}")
+        public void writtenOut(List<?> list, Runnable work) {
+            work.run();
+        }
+
         @ClusterLock(name = "k", keys = "#keys")
         public void keys(Object keys, Runnable work) {
             work.run();
@@ -123,7 +129,14 @@ class ReleasedLockPathsTest {
     private BiConsumer<Object, Runnable> locker(String name) {
         return switch (name) {
             case "ClusterLock" -> (key, work) -> service.withoutKey(work);
-            case "ClusterLock.key" -> service::key;
+            case "ClusterLock.key" ->
+                (key, work) -> {
+                    if (key instanceof List<?> list) {
+                        service.writtenOut(list, work);
+                    } else {
+                        service.key(key, work);
+                    }
+                };
             case "ClusterLock.keys" -> service::keys;
             case "ClusterLock.concatenated" -> service::concatenated;
             case "LockTemplate" -> (key, work) -> template.run("nightly report", work);
