@@ -45,7 +45,7 @@ class JobMachineSimTest {
         int refused = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
             Fleet fleet = new Fleet(seed, misfire);
-            fleet.shake(500);
+            fleet.shake(2_500);
             fleet.settle();
             begun += fleet.begun.size();
             abandoned += fleet.abandoned;
@@ -257,7 +257,7 @@ class JobMachineSimTest {
                 instance.requests.poll().serve(faults, faults && random.nextInt(12) == 0);
             } else if (!instance.working.isEmpty()) {
                 // A task that has lost its lock often hangs, so that it overlaps with the next run.
-                if (!faults || instance.token != 0 || random.nextInt(4) == 0) {
+                if (!faults || instance.token != 0 || random.nextInt(12) == 0) {
                     work(instance);
                 }
             } else if (instance.wakeAt <= now) {
