@@ -99,8 +99,8 @@ public @interface ClusterLock {
      * {@code baton.operation-timeout} for the server's reply.
      *
      * <p>By default, a call waits for ten seconds. Work that nobody would retry waits for two session timeouts if that is
-     * longer, so that it outlasts the lock of a crashed instance. This applies to any lock in the run of a
-     * {@link ClusterScheduled} job, and to a method with {@code @Async}, {@code @Scheduled} or
+     * longer, so that it outlasts the lock of a crashed instance. This applies to each lock on the thread of a
+     * {@link ClusterScheduled} or Quartz job, or of a method with {@code @Async}, {@code @Scheduled} or
      * {@code @TransactionalEventListener}.
      */
     String timeout() default "";

@@ -246,7 +246,7 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
             ResultCheck.check(method, annotation);
             methods.accept(type, method);
         }
-        SelfInvocations.check(beans, type, found, annotation);
+        SelfInvocations.check(beans, type, found, annotation, isProxyTargetClass());
         checked.add(type);
     }
 
@@ -262,7 +262,7 @@ public final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvis
                         + ", so the annotation would have no effect on calls of its methods",
                 proxy
                         ? "Make the proxy's target a bean of its own, or move the methods to an ordinary bean."
-                        : "If a post-processor depends on the bean, inject it there with @Lazy. If the bean is a"
+                        : "If a post-processor depends on the bean, inject it there with @Lazy, or make its @Bean method static. If the bean is a"
                                 + " post-processor or is registered as a singleton, move the methods to an ordinary bean.");
     }
 

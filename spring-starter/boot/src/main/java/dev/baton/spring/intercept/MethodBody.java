@@ -34,10 +34,6 @@ record MethodBody(String owner, int access, String signature, List<Call> calls, 
     static Map<String, MethodBody> readAll(InputStream classFile) throws IOException {
         ClassReader original = new ClassReader(classFile);
         Map<String, MethodBody> bodies = new LinkedHashMap<>();
-        // A continuation only resumes its Kotlin suspend function, which is not a new call.
-        if ("kotlin/coroutines/jvm/internal/ContinuationImpl".equals(original.getSuperName())) {
-            return bodies;
-        }
         ClassVisitor methods = new ClassVisitor(Opcodes.ASM9) {
             @Override
             public MethodVisitor visitMethod(
@@ -49,6 +45,10 @@ record MethodBody(String owner, int access, String signature, List<Call> calls, 
             }
         };
         Origins.trace(original).accept(methods, ClassReader.EXPAND_FRAMES);
+        // A continuation only resumes its Kotlin suspend function, which is not a new call.
+        if ("kotlin/coroutines/jvm/internal/ContinuationImpl".equals(original.getSuperName())) {
+            bodies.values().forEach(body -> body.calls.clear());
+        }
         // Leave out the bridges that only make an inherited method public.
         bodies.values()
                 .removeIf(body -> body.is(Opcodes.ACC_BRIDGE)

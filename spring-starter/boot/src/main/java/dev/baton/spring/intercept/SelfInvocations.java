@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -39,15 +41,24 @@ final class SelfInvocations {
     private static final Logger LOG = LoggerFactory.getLogger(SelfInvocations.class);
     private static final String THIS = Origins.ofSlot(0);
     private static final String PERHAPS_THIS = DeclaredLock.UNKNOWN + "0";
+    private static final String LIFECYCLE = "PostConstruct|PreDestroy";
     private static final Pattern LOCKS_IN_CODE =
             Pattern.compile("^dev/baton/(spring/lock/LockTemplate|recipes/(lock|leader)/)|LockRegistry\\.");
-    private static final Pattern STARTS_THREADS =
-            Pattern.compile("(Executor|ExecutorService|Scheduler)\\.|Async\\(|Thread\\.<init>|\\.launch[$(]");
+    private static final Pattern STARTS_THREADS = Pattern.compile(
+            "(Executor|ExecutorService|Scheduler)\\.|Async\\(|Thread\\.<init>|\\.(launch|subscribe)[$(]");
+    private static final Pattern AWAITS = Pattern.compile("Future\\.(join|get)\\(|\\.block");
 
     private final ConfigurableBeanFactory beans;
     private final Class<?> type;
     private final Class<? extends Annotation> annotation;
+    private final boolean subclassProxy;
     private final Map<String, Method> annotated = new HashMap<>();
+
+    /** The names of the annotations on each method, by signature. They reveal the methods that Spring calls. */
+    private final Map<String, String> annotationNames = new HashMap<>();
+
+    /** The descriptors of the types through which other code can call an annotated method. */
+    private final Set<String> lockedTypes = new HashSet<>();
 
     /** The bean's class and its supertypes by internal name, in the order in which they override each other. */
     private final Map<String, Class<?>> supertypes = new LinkedHashMap<>();
@@ -62,37 +73,46 @@ final class SelfInvocations {
     /**
      * The method at which a chain of calls starts.
      *
-     * @param mayHaveMore whether the chain may hold locks that no annotation shows
+     * @param mayHaveMore whether the chain may hold locks that no annotation shows, or may never run
      * @param mayHaveLess whether the chain may have moved to a thread without the locks
      */
     private record Entry(MethodBody method, List<DeclaredLock> locks, boolean mayHaveMore, boolean mayHaveLess) {}
 
-    private SelfInvocations(ConfigurableBeanFactory beans, Class<?> type, Class<? extends Annotation> annotation) {
+    private SelfInvocations(
+            ConfigurableBeanFactory beans,
+            Class<?> type,
+            Class<? extends Annotation> annotation,
+            boolean subclassProxy) {
         this.beans = beans;
         this.type = type;
         this.annotation = annotation;
+        this.subclassProxy = subclassProxy;
     }
 
     /** Refuses a class that certainly bypasses one of the given methods' annotations, and warns if it may. */
     static void check(
-            ConfigurableBeanFactory beans, Class<?> type, Set<Method> methods, Class<? extends Annotation> annotation) {
+            ConfigurableBeanFactory beans,
+            Class<?> type,
+            Set<Method> methods,
+            Class<? extends Annotation> annotation,
+            boolean subclassProxy) {
         // A native image has no class files. The application's tests on the JVM make the check.
         if (!NativeDetector.inNativeImage()) {
-            new SelfInvocations(beans, type, annotation).check(methods);
+            new SelfInvocations(beans, type, annotation, subclassProxy).check(methods);
         }
     }
 
     private void check(Set<Method> methods) {
-        for (Method method : methods) {
-            Method declared = BridgeMethodResolver.findBridgedMethod(method);
-            annotated.put(declared.getName() + Type.getMethodDescriptor(declared), declared);
-        }
+        methods.stream()
+                .map(BridgeMethodResolver::findBridgedMethod)
+                .forEach(method -> annotated.put(signatureOf(method), method));
         for (Class<?> next = type; next != null && next != Object.class; next = next.getSuperclass()) {
             if (!next.getName().matches(".*\\$(\\$SpringCGLIB|MockitoMock)\\$.*")) {
                 supertypes.put(Type.getInternalName(next), next);
             }
         }
         ClassUtils.getAllInterfacesForClassAsSet(type).forEach(this::addInterface);
+        supertypes.values().forEach(this::addMethods);
         supertypes.keySet().stream()
                 .flatMap(name -> methodsOf(name).values().stream())
                 .filter(this::isEntry)
@@ -117,17 +137,37 @@ final class SelfInvocations {
                 remedy));
     }
 
+    private static String signatureOf(Method method) {
+        return method.getName() + Type.getMethodDescriptor(method);
+    }
+
     private void addInterface(Class<?> added) {
-        if (!added.getName().startsWith("java.")) {
-            // An interface follows all those that extend it.
-            supertypes.remove(Type.getInternalName(added));
-            supertypes.put(Type.getInternalName(added), added);
-            List.of(added.getInterfaces()).forEach(this::addInterface);
+        // An interface follows all those that extend it.
+        supertypes.remove(Type.getInternalName(added));
+        supertypes.put(Type.getInternalName(added), added);
+        List.of(added.getInterfaces()).forEach(this::addInterface);
+    }
+
+    private void addMethods(Class<?> supertype) {
+        for (Method method : supertype.getDeclaredMethods()) {
+            annotationNames.merge(signatureOf(method), Arrays.toString(method.getAnnotations()), String::concat);
+            if (annotated.containsKey(signatureOf(BridgeMethodResolver.getMostSpecificMethod(method, type)))) {
+                supertypes.values().stream()
+                        .filter(supertype::isAssignableFrom)
+                        .forEach(subtype -> lockedTypes.add(Type.getDescriptor(subtype)));
+            }
         }
+    }
+
+    private boolean hasAnnotation(MethodBody method, String names) {
+        return annotationNames.getOrDefault(method.signature(), "").matches("(?s).*(" + names + ")\\(.*");
     }
 
     /** Returns the methods of a supertype or of a class that is nested in one, and none for any other class. */
     private Map<String, MethodBody> methodsOf(String name) {
+        if (name.startsWith("java/")) {
+            return Map.of(); // the JDK may be newer than Spring's ASM
+        }
         return classes.computeIfAbsent(
                 name,
                 absent -> supertypes.entrySet().stream()
@@ -169,27 +209,61 @@ final class SelfInvocations {
 
     private boolean isEntry(MethodBody method) {
         // Nearly every functional interface has combinators such as andThen, and few beans use them.
-        boolean combinator = method.signature().endsWith(")L" + method.owner() + ";")
-                && Objects.requireNonNull(supertypes.get(method.owner())).isInterface();
+        boolean combinator = ownerOf(method).isInterface() && method.signature().endsWith(")L" + method.owner() + ";");
         return !combinator
-                && !method.is(Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC | Opcodes.ACC_BRIDGE)
+                && !method.is(Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC)
                 && method.equals(resolve(Opcodes.INVOKEVIRTUAL, method.owner(), method.signature()));
     }
 
+    private Class<?> ownerOf(MethodBody method) {
+        return Objects.requireNonNull(supertypes.get(method.owner()));
+    }
+
     private boolean isExposed(MethodBody method) {
-        return method.is(Opcodes.ACC_PUBLIC) || annotated.containsKey(method.signature());
+        return method.is(Opcodes.ACC_PUBLIC)
+                || annotated.containsKey(method.signature())
+                || hasAnnotation(method, LIFECYCLE + "|Scheduled|Listener");
     }
 
     private void start(MethodBody method) {
+        if (subclassProxy
+                && method.is(Opcodes.ACC_FINAL)
+                && !method.is(Opcodes.ACC_PRIVATE)
+                && !hasAnnotation(method, LIFECYCLE)) {
+            runOnProxy(method);
+            return;
+        }
         // A helper runs under the locks of its callers, unless a neighbor in its package calls it too. A method that
         // the bean does not call may be a callback, whatever its visibility.
         boolean helper = !isExposed(method) && reached.contains(method);
         if (!helper || !method.is(Opcodes.ACC_PRIVATE | Opcodes.ACC_PROTECTED)) {
+            // The application may never use the default methods that a library's interface offers.
+            boolean offered = ownerOf(method).isInterface()
+                    && !Objects.equals(
+                            ownerOf(method).getProtectionDomain().getCodeSource(),
+                            type.getProtectionDomain().getCodeSource());
             String descriptor = method.signature().substring(method.name().length());
             List<String> slots = IntStream.range(0, Origins.slots(descriptor, false))
                     .mapToObj(Origins::ofSlot)
                     .toList();
-            follow(method, bind(slots), new Entry(method, locksOf(method.signature(), slots), helper, false));
+            follow(
+                    method,
+                    bind(slots),
+                    new Entry(method, locksOf(method.signature(), slots), helper || offered, false));
+        }
+    }
+
+    /**
+     * Skips a method that the proxy cannot override, such as the final template method of a Quartz job, and its private
+     * helpers. They run on the proxy itself, so their calls are intercepted.
+     */
+    private void runOnProxy(MethodBody method) {
+        if (reached.add(method)) {
+            method.calls().stream()
+                    .map(call -> resolve(call.opcode(), call.owner(), call.signature()))
+                    .filter(callee ->
+                            callee != null && callee.is(Opcodes.ACC_PRIVATE | Opcodes.ACC_FINAL | Opcodes.ACC_STATIC))
+                    .forEach(this::runOnProxy);
         }
     }
 
@@ -237,48 +311,65 @@ final class SelfInvocations {
                     .toList();
             boolean onBean = call.opcode() != Opcodes.INVOKESTATIC && !operands.isEmpty() && mayBeThis(operands.get(0));
             boolean creates = !onBean && !call.lambda() && call.signature().startsWith("<init>");
-            boolean less = start.mayHaveLess() || (threads && (creates || call.lambda()));
+            Method target = annotated.get(call.signature());
+            boolean outlives = isDeferred(target)
+                    && !isDeferred(annotated.get(start.method().signature()))
+                    && !calls(method, AWAITS);
+            boolean less = start.mayHaveLess() || outlives || (threads && (creates || call.lambda()));
             Entry entry = new Entry(start.method(), start.locks(), more, less);
             // An override that calls its super method has been intercepted already.
             boolean toSuper = call.opcode() == Opcodes.INVOKESPECIAL
                     && !entry.locks().isEmpty()
                     && call.signature().startsWith(entry.method().name() + "(");
-            Method target = annotated.get(call.signature());
+            MethodBody callee = onBean || creates || call.opcode() == Opcodes.INVOKESTATIC
+                    ? resolve(call.opcode(), call.owner(), call.signature())
+                    : null;
             if (onBean && !toSuper && target != null) {
                 judge(entry, target, locksOf(call.signature(), operands), operands.get(0));
-            } else if (creates) {
-                followObject(call, operands, values, entry);
-            } else if (onBean || call.opcode() == Opcodes.INVOKESTATIC) {
-                MethodBody callee = resolve(call.opcode(), call.owner(), call.signature());
-                if (callee != null) {
-                    follow(callee, bind(operands), entry);
+            } else if (callee == null) {
+                if (!call.lambda() && operands.lastIndexOf(THIS) >= (onBean ? 1 : 0) && takesLockedType(call)) {
+                    doubtful.add(
+                            describe(entry) + " passes this to " + call.owner().replace('/', '.'));
                 }
+            } else if (creates) {
+                followObject(callee, operands, values, entry);
+            } else {
+                follow(callee, bind(operands), entry);
             }
         }
     }
 
+    private static boolean isDeferred(@Nullable Method method) {
+        return method != null
+                && (ResultCheck.adapterOf(method.getReturnType()) != null
+                        || CompletionStage.class.isAssignableFrom(method.getReturnType()));
+    }
+
+    private boolean takesLockedType(Call call) {
+        String parameters = call.signature().substring(0, call.signature().indexOf(')'));
+        return lockedTypes.stream().anyMatch(parameters::contains);
+    }
+
+    private String describe(Entry entry) {
+        return ownerOf(entry.method()).getSimpleName() + "." + entry.method().name();
+    }
+
     /** Follows all methods of a new nested object, such as an anonymous class or a suspending lambda in Kotlin. */
-    private void followObject(Call creation, List<String> operands, Map<String, String> values, Entry entry) {
-        MethodBody constructor = methodsOf(creation.owner()).get(creation.signature());
-        if (constructor == null) {
-            return;
-        }
+    private void followObject(MethodBody constructor, List<String> operands, Map<String, String> values, Entry entry) {
         Map<String, String> fields = new HashMap<>(values);
         fields.keySet().removeIf(DeclaredLock::isSlot);
         Map<String, String> arguments = bind(operands);
         constructor.assignments().forEach((field, origin) -> fields.put(field, valueOf(origin, arguments)));
         // The superclass of a bound function reference in Kotlin keeps the receiver in this field.
-        fields.putIfAbsent(Origins.ofField(creation.owner(), "receiver"), valueOf(Origins.ofSlot(1), arguments));
-        methodsOf(creation.owner()).values().forEach(method -> follow(method, fields, entry));
+        fields.putIfAbsent(Origins.ofField(constructor.owner(), "receiver"), valueOf(Origins.ofSlot(1), arguments));
+        methodsOf(constructor.owner()).values().forEach(method -> follow(method, fields, entry));
     }
 
     private void judge(Entry entry, Method target, List<DeclaredLock> needed, String receiver) {
         if (!entry.mayHaveLess() && needed.stream().allMatch(lock -> lock.isAmong(entry.locks()))) {
             return;
         }
-        String caller =
-                Objects.requireNonNull(supertypes.get(entry.method().owner())).getSimpleName();
-        String call = caller + "." + entry.method().name() + " calls " + target.getName();
+        String call = describe(entry) + " calls " + target.getName();
         if (!receiver.equals(THIS)
                 || entry.mayHaveMore()
                 || needed.stream().allMatch(lock -> lock.mayBeAmong(entry.locks()))) {

@@ -4,6 +4,8 @@ import static org.springframework.context.annotation.AnnotationConfigUtils.AUTOW
 
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.List;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -31,14 +33,17 @@ final class TestDoubles {
 
     /**
      * Covers {@code @TestBean} and the annotations of all mock libraries. They keep the bean's definition, and register
-     * its instance before Spring has created the first post-processor.
+     * its instance before Spring has created the first post-processor. Spring itself creates a bean that early only if
+     * it is a factory post-processor, or one depends on it.
      */
     private static boolean replacesDefinition(ConfigurableListableBeanFactory beans, String name) {
+        List<String> early = Arrays.stream(beans.getSingletonNames())
+                .takeWhile(earlier -> !earlier.equals(AUTOWIRED_ANNOTATION_PROCESSOR_BEAN_NAME))
+                .toList();
         return ClassUtils.isPresent("org.springframework.test.context.TestContext", beans.getBeanClassLoader())
+                && early.contains(name)
                 && beans.containsBeanDefinition(name)
-                && beans.containsSingleton(name)
-                && Arrays.stream(beans.getSingletonNames())
-                        .takeWhile(earlier -> !earlier.equals(AUTOWIRED_ANNOTATION_PROCESSOR_BEAN_NAME))
-                        .anyMatch(name::equals);
+                && !(beans.getSingleton(name) instanceof BeanFactoryPostProcessor)
+                && Arrays.stream(beans.getDependentBeans(name)).noneMatch(early::contains);
     }
 }

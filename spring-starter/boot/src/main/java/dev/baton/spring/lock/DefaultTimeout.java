@@ -2,46 +2,40 @@ package dev.baton.spring.lock;
 
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.scheduler.JobContext;
-import dev.baton.spring.intercept.Annotated;
-import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.LeaseScope;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
-import org.springframework.core.MethodClassKey;
 
 /**
  * Chooses how long a call without an explicit timeout waits for its locks. A crashed instance blocks a lock until its
- * session expires, so work that nobody would retry must wait longer than that. Thread-safe.
+ * session expires, so work that nobody would retry must wait longer than that.
  */
 final class DefaultTimeout {
     static final Duration WITH_CALLER = Duration.ofSeconds(10);
 
-    /** The annotations of methods whose exceptions Spring only logs. */
+    /** The beginnings of the names of the classes that run {@code @Async}, scheduled and after-commit work. */
     private static final List<String> UNATTENDED = List.of(
-            "org.springframework.scheduling.annotation.Async",
-            "org.springframework.scheduling.annotation.Scheduled",
-            "org.springframework.transaction.event.TransactionalEventListener");
+            "org.springframework.aop.interceptor.AsyncExecutionInterceptor",
+            "org.springframework.scheduling.",
+            "org.springframework.transaction.event.TransactionalApplicationListenerSynchronization",
+            "org.quartz.");
 
-    private final Map<MethodClassKey, Boolean> unattended = new ConcurrentHashMap<>();
+    private DefaultTimeout() {}
 
-    /** Returns the timeout for a call on this thread, which is null for a task of {@link LockTemplate}. */
-    Duration of(@Nullable GuardedCall call, BatonClient client) {
-        boolean inJob = LeaseScope.leases(LeaseScope.current()).stream().anyMatch(JobContext.class::isInstance);
-        if (!inJob && (call == null || !isUnattended(call))) {
-            return WITH_CALLER;
-        }
+    /** Returns the timeout for a call on this thread. */
+    static Duration of(BatonClient client) {
         Duration twoSessions = client.sessionTimeout().multipliedBy(2);
-        return twoSessions.compareTo(WITH_CALLER) > 0 ? twoSessions : WITH_CALLER;
+        return twoSessions.compareTo(WITH_CALLER) > 0 && isUnattended() ? twoSessions : WITH_CALLER;
     }
 
-    private boolean isUnattended(GuardedCall call) {
-        return unattended.computeIfAbsent(
-                new MethodClassKey(call.method(), call.type()),
-                absent -> UNATTENDED.stream()
-                        .anyMatch(name ->
-                                Annotated.find(call.type(), call.method(), name).isPresent()));
+    /** Reads the stack, because the lock is often in another bean, and Spring leaves no mark on the thread. */
+    private static boolean isUnattended() {
+        return LeaseScope.leases(LeaseScope.current()).stream().anyMatch(JobContext.class::isInstance)
+                || StackWalker.getInstance()
+                        .walk(frames -> frames.anyMatch(frame -> startsUnattendedWork(frame.getClassName())));
+    }
+
+    private static boolean startsUnattendedWork(String className) {
+        return className.startsWith("org.") && UNATTENDED.stream().anyMatch(className::startsWith);
     }
 }

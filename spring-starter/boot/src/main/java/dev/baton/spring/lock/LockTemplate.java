@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *       call inside a transaction fails with an {@link IllegalStateException}, unless that transaction is a read-write
  *       one that began under the same lock. In a web application with JPA, calls fail unless
  *       {@code spring.jpa.open-in-view} is set; set it to {@code false}.
- *   <li><b>Lock not acquired:</b> after ten seconds, two session timeouts in a job, or
+ *   <li><b>Lock not acquired:</b> after the {@linkplain ClusterLock#timeout default wait} or
  *       {@linkplain #withTimeout another timeout}, the call throws a {@link LockNotAcquiredException} without running the task.
  *   <li><b>Lock lost:</b> the task's transaction rolls back, and the call throws a
  *       {@link dev.baton.recipes.LockLostException}. The task is not interrupted.

@@ -40,7 +40,6 @@ final class LockedCalls implements CallLocks, RecipeSource {
     private final BeanFactory factory;
     private final LockObservations observations;
     private final ActiveLocks active = new ActiveLocks();
-    private final DefaultTimeout defaultTimeout = new DefaultTimeout();
 
     /** Released locks whose znodes are still being deleted, by path. */
     private final Map<String, CompletableFuture<Void>> deletions = new ConcurrentHashMap<>();
@@ -63,7 +62,7 @@ final class LockedCalls implements CallLocks, RecipeSource {
         if (paths.isEmpty()) {
             return call.proceed();
         }
-        LockRequest request = request(call, paths, timeout, layout);
+        LockRequest request = request(call.describe(), paths, timeout, layout);
         if (!call.isReactive()) {
             Class<?> type = call.method().getReturnType();
             return invokeOnThisThread(request, CallKind.CLUSTER_LOCK, TransactionState.checkedFor(call), type, () -> {
@@ -91,7 +90,7 @@ final class LockedCalls implements CallLocks, RecipeSource {
         if (paths.isEmpty()) {
             return task.run();
         }
-        LockRequest request = request(null, paths, timeout, layout);
+        LockRequest request = request("the task", paths, timeout, layout);
         TransactionState transaction = TransactionState.outsideTests();
         request.check(CallKind.NESTED_TASK, transaction, request.paths().get(0));
         return invokeOnThisThread(request, CallKind.TASK, transaction, null, task);
@@ -108,9 +107,8 @@ final class LockedCalls implements CallLocks, RecipeSource {
         }
     }
 
-    /** Returns the request for a call, which is null for a task. */
     private LockRequest request(
-            @Nullable GuardedCall call, List<String> paths, @Nullable Duration timeout, LockOptions.Layout layout) {
+            String subject, List<String> paths, @Nullable Duration timeout, LockOptions.Layout layout) {
         Beans found = beans;
         if (found == null) {
             found = findBeans(); // without a lock, which could deadlock with the bean factory's during startup
@@ -119,10 +117,10 @@ final class LockedCalls implements CallLocks, RecipeSource {
         // All callers acquire in the same order, so they cannot deadlock.
         List<String> ordered = List.copyOf(new TreeSet<>(paths));
         return new LockRequest(
-                call == null ? "the task" : call.describe(),
+                subject,
                 found.client(),
                 ordered,
-                timeout != null ? timeout : defaultTimeout.of(call, found.client()),
+                timeout != null ? timeout : DefaultTimeout.of(found.client()),
                 found.options().withLayout(layout));
     }
 

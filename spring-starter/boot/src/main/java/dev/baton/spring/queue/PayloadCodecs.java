@@ -5,11 +5,14 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
@@ -25,7 +28,8 @@ final class PayloadCodecs {
             "tools.jackson.databind.ObjectMapper",
             "com.fasterxml.jackson.databind.ObjectMapper");
 
-    private static final byte[] EMPTY_OBJECT = {'{', '}'};
+    private static final int TYPE_ID_BYTES_MAX = 300;
+    private static final Pattern ONE_TEXT = Pattern.compile("\\{\\s*\"[^\"]*\"\\s*:\\s*\"[^\"]*\"\\s*}");
     private static final String REMEDY = "add getters, or make it a record";
 
     private final ListableBeanFactory beans;
@@ -45,19 +49,29 @@ final class PayloadCodecs {
         Class<?> type = payload.getClass();
         byte[] item = byClass.get(type).encode(payload);
         // Jackson does not refuse a class that has any annotation, as each Kotlin class has.
-        if (Arrays.equals(item, EMPTY_OBJECT) && !type.isRecord() && hasNoGetter(type)) {
+        if (!type.isRecord() && hasNoContent(item, type) && hasNoGetter(type)) {
             ReflectionUtils.doWithFields(type, field -> {
                 boolean data = !Modifier.isStatic(field.getModifiers()) && !Modifier.isTransient(field.getModifiers());
                 if (data
                         && field.getAnnotations().length == 0
                         && field.trySetAccessible()
                         && !ObjectUtils.isEmpty(field.get(payload))) {
-                    throw new IllegalArgumentException("a payload of type " + type.getName() + " would be stored as {},"
-                            + " without its field " + field.getName() + "; " + REMEDY);
+                    throw new IllegalArgumentException("a payload of type " + type.getName()
+                            + " would be stored without its field " + field.getName() + "; " + REMEDY);
                 }
             });
         }
         return item;
+    }
+
+    /** Returns whether the item is an empty object, or has only the id of a polymorphic type. */
+    private static boolean hasNoContent(byte[] item, Class<?> type) {
+        String json = item.length <= TYPE_ID_BYTES_MAX ? new String(item, StandardCharsets.UTF_8) : "";
+        return json.equals("{}")
+                || json.equals("{ }") // with a pretty printer
+                || (ONE_TEXT.matcher(json).matches()
+                        && MergedAnnotations.from(type, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
+                                .isPresent("com.fasterxml.jackson.annotation.JsonTypeInfo"));
     }
 
     private static boolean hasNoGetter(Class<?> type) {

@@ -106,6 +106,14 @@ final class QueueListeners implements AttributeCheck, BeanPostProcessor, SmartIn
                 names.add(name);
             });
         });
+        byPath.forEach((path, inner) -> byPath.forEach((outer, owner) -> {
+            if (WorkQueues.isReservedBy(outer, path)) {
+                throw inner.refusal(
+                        "the queue " + path + " collides with the znodes of " + outer + ", to which " + owner
+                                + " listens",
+                        "Choose another path. To drain the queue first, remove one of the two listeners for that time.");
+            }
+        }));
         listening = names;
         created.forEach((name, type) -> checkListening(names, name, type));
     }

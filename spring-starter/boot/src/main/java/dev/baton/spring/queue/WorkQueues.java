@@ -81,6 +81,11 @@ final class WorkQueues {
         return ROOT + queue;
     }
 
+    /** Returns whether a path is among those at which the work queue at another path keeps its own znodes. */
+    static boolean isReservedBy(String owner, String path) {
+        return RESERVED_SUFFIXES.stream().anyMatch(suffix -> (path + "/").startsWith(owner + suffix + "/"));
+    }
+
     /**
      * Reports each known queue to an observer, and later each new queue on first use. A queue may be reported twice.
      */

@@ -12,6 +12,7 @@ import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.spring.lock.LockTemplate;
 import java.io.InputStream;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,9 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.OverridingClassLoader;
+import org.springframework.validation.Errors;
+import org.springframework.validation.Validator;
+import reactor.core.publisher.Mono;
 
 /** A call from the same object is refused if it skips a lock, causes a warning if it may, and is otherwise accepted. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -138,8 +142,40 @@ class SelfInvocationsTest {
         }
     }
 
+    static class CallbackAndHelper extends Bank {
+        @ClusterLock(name = "account", key = "#p0")
+        public void open(long id) {
+            on(id);
+        }
+
+        @EventListener
+        protected void on(Long id) {
+            deposit(1, id);
+        }
+    }
+
+    static class HookOfFinalMethod extends Bank {
+        public final void template() {
+            hook();
+        }
+
+        protected void hook() {
+            deposit(1, 7);
+        }
+    }
+
+    @Test
+    void aFinalMethodBypassesAnInterfaceBasedProxy() {
+        runner.withPropertyValues("spring.aop.proxy-target-class=false")
+                .withBean(FinalTemplate.class)
+                .run(context ->
+                        assertThat(context).getFailure().hasStackTraceContaining("FinalTemplate.run calls deposit"));
+    }
+
     @ParameterizedTest
     @CsvSource({
+        "CallbackAndHelper, CallbackAndHelper.on calls deposit",
+        "HookOfFinalMethod, HookOfFinalMethod.hook calls deposit",
         "Inherited, Loop.all calls deposit",
         "BesideTheProxy, BesideTheProxy.both calls deposit",
         "ThroughHelpers, ThroughHelpers.all calls deposit",
@@ -243,8 +279,49 @@ class SelfInvocationsTest {
         public void run() {}
     }
 
+    /** Like Spring's base class for Quartz jobs. */
+    static class FinalTemplate extends Bank implements Runnable {
+        @Override
+        public final void run() {
+            deposit(1, 7);
+            helper();
+        }
+
+        private void helper() {
+            deposit(1, 8);
+        }
+    }
+
+    static class Futures {
+        @ClusterLock(name = "x")
+        public CompletableFuture<Void> deposit() {
+            return CompletableFuture.completedFuture(null);
+        }
+    }
+
+    static class WaitsForItsFuture extends Futures {
+        @ClusterLock(name = "x")
+        public void blocking(List<Object> log) {
+            log.add(this);
+            deposit().join();
+        }
+
+        @ClusterLock(name = "x")
+        public CompletableFuture<Void> chained() {
+            return deposit().thenCompose(done -> deposit());
+        }
+    }
+
     @ParameterizedTest
-    @ValueSource(classes = {ThroughTheProxy.class, SameLock.class, Overriding.class, SameElection.class})
+    @ValueSource(
+            classes = {
+                FinalTemplate.class,
+                WaitsForItsFuture.class,
+                ThroughTheProxy.class,
+                SameLock.class,
+                Overriding.class,
+                SameElection.class
+            })
     void aCallThatHasItsLockStartsWithoutAWarning(Class<?> type, CapturedOutput output) {
         runner.withUserConfiguration(type).run(context -> assertThat(context).hasNotFailed());
 
@@ -277,8 +354,62 @@ class SelfInvocationsTest {
         }
     }
 
+    static class DropsItsFuture extends Futures {
+        @ClusterLock(name = "x")
+        public void work() {
+            var unused = deposit();
+        }
+    }
+
+    static class Subscribes extends Bank {
+        @ClusterLock(name = "account", key = "#p1")
+        public void work(Mono<Double> later, long id) {
+            later.subscribe(amount -> deposit(amount, id));
+        }
+    }
+
+    static class HandsItselfOver implements Runnable {
+        public void work(Executor pool) {
+            pool.execute(this);
+        }
+
+        @Override
+        @ClusterLock(name = "x")
+        public void run() {}
+    }
+
+    static class LibraryDefault implements Validator {
+        @Override
+        public boolean supports(Class<?> type) {
+            return true;
+        }
+
+        @Override
+        @ClusterLock(name = "x")
+        public void validate(Object target, Errors errors) {}
+    }
+
+    @Test
+    void aCallThatOtherCodeMayMakeCausesAWarning(CapturedOutput output) {
+        runner.withBean(HandsItselfOver.class)
+                .withBean(LibraryDefault.class)
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output)
+                .contains("HandsItselfOver.work passes this to java.util.concurrent.Executor, which may bypass")
+                .contains("Validator.validateObject calls validate, which may bypass");
+    }
+
     @ParameterizedTest
-    @ValueSource(classes = {ComputedKey.class, EitherObject.class, LockedInCode.class, OnAnotherThread.class})
+    @ValueSource(
+            classes = {
+                DropsItsFuture.class,
+                Subscribes.class,
+                ComputedKey.class,
+                EitherObject.class,
+                LockedInCode.class,
+                OnAnotherThread.class
+            })
     void aDoubtfulCallCausesAWarning(Class<?> type, CapturedOutput output) {
         runner.withBean(type).run(context -> assertThat(context).hasNotFailed());
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
@@ -435,6 +436,19 @@ class StartupChecksTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .hasMessageContaining("@LeaderOnly on the bean registered: the bean has no proxy"));
+    }
+
+    static class EarlyConfiguration extends Locked {
+        @Bean
+        BeanFactoryPostProcessor notStatic() {
+            return beans -> {};
+        }
+    }
+
+    @Test
+    void aConfigurationThatIsCreatedTooEarlyDoesNotPassForAMock() {
+        runner.withUserConfiguration(EarlyConfiguration.class)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("the bean has no proxy"));
     }
 
     static class PatientProcessor extends EarlyProcessor {

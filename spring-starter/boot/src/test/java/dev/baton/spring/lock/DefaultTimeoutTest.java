@@ -12,12 +12,12 @@ import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.ClusterScheduled;
 import dev.baton.spring.annotation.LockNotAcquiredException;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
-import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.job.BatonJobAutoConfiguration;
 import dev.baton.spring.job.BatonJobRegistry;
 import dev.baton.testing.EmbeddedBaton;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
@@ -27,37 +27,74 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Work that nobody would retry outlasts the lock of a crashed instance, and other callers give up sooner. */
 @Timeout(180)
 class DefaultTimeoutTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+    @EnableAsync
+    @EnableScheduling
+    @EnableTransactionManagement
+    static class Unattended {}
+
+    /** Records the timeout that a lock would get in each kind of method. */
     static class Kinds {
-        public void request() {}
+        private final BatonClient client;
+        private final Map<String, Long> seconds = new ConcurrentHashMap<>();
+
+        Kinds(BatonClient client) {
+            this.client = client;
+        }
+
+        public Map<String, Long> record(String kind) {
+            seconds.put(kind, DefaultTimeout.of(client).toSeconds());
+            return seconds;
+        }
 
         @Async
-        public void async() {}
+        public void async() {
+            record("async");
+        }
 
-        @Scheduled(cron = "@daily")
-        public void scheduled() {}
+        @Scheduled(initialDelay = 0)
+        public void scheduled() {
+            record("scheduled");
+        }
 
         @TransactionalEventListener(String.class)
-        public void afterCommit() {}
+        public void afterCommit() {
+            record("afterCommit");
+        }
     }
 
     @ParameterizedTest
-    @CsvSource({"request, 20, 10", "async, 20, 40", "scheduled, 30, 60", "afterCommit, 20, 40", "async, 4, 10"})
-    void theWaitDependsOnTheMethodAndTheSession(String method, int session, int seconds) throws NoSuchMethodException {
-        GuardedCall call = new GuardedCall(Kinds.class.getMethod(method), Kinds.class, new Object[0], none -> null);
+    @CsvSource({"20, 40", "4, 10"})
+    void theWaitDependsOnWhoCallsAndOnTheSession(int session, long longer) {
         ClientOptions options = ClientOptions.DEFAULT.withSessionTimeout(Duration.ofSeconds(session));
-        try (BatonClient client = BatonClient.connect("127.0.0.1:1", options)) {
-            assertThat(new DefaultTimeout().of(call, client)).hasSeconds(seconds);
-        }
+        var transactions = new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
+        new ApplicationContextRunner()
+                .withBean(BatonClient.class, () -> BatonClient.connect("127.0.0.1:1", options))
+                .withUserConfiguration(Unattended.class, Kinds.class)
+                .run(context -> {
+                    context.getBean(Kinds.class).async();
+                    new TransactionTemplate(transactions).executeWithoutResult(status -> context.publishEvent("event"));
+                    Map<String, Long> seconds = context.getBean(Kinds.class).record("request");
+
+                    await().atMost(PATIENCE).until(() -> seconds.size() == 4);
+                    assertThat(seconds)
+                            .isEqualTo(Map.of(
+                                    "request", 10L, "async", longer, "scheduled", longer, "afterCommit", longer));
+                });
     }
 
     @EnableAsync

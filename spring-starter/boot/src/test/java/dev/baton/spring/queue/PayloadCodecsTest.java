@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import java.util.HashMap;
@@ -102,6 +103,24 @@ class PayloadCodecsTest {
         for (Object empty : List.of(new Options(), "{}", new byte[] {'{', '}'}, new HashMap<>())) {
             assertThat(codecs(mapper).encode(empty)).asString().isEqualTo("{}");
         }
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+    interface Command {}
+
+    static final class Pay implements Command {
+        final long amount = 7;
+    }
+
+    static final class Stop implements Command {}
+
+    @ParameterizedTest
+    @MethodSource("mappers")
+    void aTypeIdDoesNotCountAsContent(Object mapper) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> codecs(mapper).encode(new Pay()))
+                .withMessageContaining("its field amount");
+        assertThat(codecs(mapper).encode(new Stop())).asString().contains("Stop");
     }
 
     static final class Signal {}

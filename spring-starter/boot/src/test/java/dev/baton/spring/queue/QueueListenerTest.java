@@ -643,6 +643,27 @@ class QueueListenerTest {
         void receive(String text) {}
     }
 
+    static class SimilarQueues {
+        @QueueListener("/similar/orders")
+        void one(String text) {}
+
+        @QueueListener("/similar/orders-deadline")
+        void other(String text) {}
+    }
+
+    @Test
+    void queuesWithSimilarPathsCanHaveListeners() {
+        runner.withBean(SimilarQueues.class).run(context -> assertThat(context).hasNotFailed());
+    }
+
+    static class CollidingQueues {
+        @QueueListener("/app/orders")
+        void one(String text) {}
+
+        @QueueListener("/app/orders-dead")
+        void other(String text) {}
+    }
+
     static class SameQueue {
         @QueueListener("a")
         void one(String text) {}
@@ -654,6 +675,7 @@ class QueueListenerTest {
     @ParameterizedTest
     @ValueSource(
             classes = {
+                CollidingQueues.class,
                 NoPayload.class,
                 TwoPayloads.class,
                 UnknownPayload.class,
