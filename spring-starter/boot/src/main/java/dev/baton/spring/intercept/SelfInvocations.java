@@ -1,18 +1,13 @@
 package dev.baton.spring.intercept;
 
 import dev.baton.spring.intercept.MethodBody.Call;
-import java.io.IOException;
-import java.io.InputStream;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -24,11 +19,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.asm.Opcodes;
-import org.springframework.asm.Type;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.BridgeMethodResolver;
 import org.springframework.core.NativeDetector;
-import org.springframework.util.ClassUtils;
 
 /**
  * Finds the calls that a bean makes to its own annotated methods, which bypass the proxy. From each method that others
@@ -49,26 +42,18 @@ final class SelfInvocations {
     private static final Pattern AWAITS = Pattern.compile("Future\\.(join|get)\\(|\\.block");
 
     private final ConfigurableBeanFactory beans;
-    private final Class<?> type;
+    private final BeanCode code;
     private final Class<? extends Annotation> annotation;
     private final boolean subclassProxy;
     private final Map<String, Method> annotated = new HashMap<>();
 
-    /** The names of the annotations on each method, by signature. They reveal the methods that Spring calls. */
-    private final Map<String, String> annotationNames = new HashMap<>();
-
     /** The descriptors of the types through which other code can call an annotated method. */
     private final Set<String> lockedTypes = new HashSet<>();
 
-    /** The bean's class and its supertypes by internal name, in the order in which they override each other. */
-    private final Map<String, Class<?>> supertypes = new LinkedHashMap<>();
-
-    private final Map<String, Map<String, MethodBody>> classes = new HashMap<>();
     private final Set<List<Object>> visited = new HashSet<>();
     private final Set<MethodBody> reached = new HashSet<>();
     private final Map<String, Method> certain = new TreeMap<>();
     private final Set<String> doubtful = new TreeSet<>();
-    private boolean unreadable;
 
     /**
      * The method at which a chain of calls starts.
@@ -84,7 +69,7 @@ final class SelfInvocations {
             Class<? extends Annotation> annotation,
             boolean subclassProxy) {
         this.beans = beans;
-        this.type = type;
+        this.code = new BeanCode(type);
         this.annotation = annotation;
         this.subclassProxy = subclassProxy;
     }
@@ -105,16 +90,9 @@ final class SelfInvocations {
     private void check(Set<Method> methods) {
         methods.stream()
                 .map(BridgeMethodResolver::findBridgedMethod)
-                .forEach(method -> annotated.put(signatureOf(method), method));
-        for (Class<?> next = type; next != null && next != Object.class; next = next.getSuperclass()) {
-            if (!next.getName().matches(".*\\$(\\$SpringCGLIB|MockitoMock)\\$.*")) {
-                supertypes.put(Type.getInternalName(next), next);
-            }
-        }
-        ClassUtils.getAllInterfacesForClassAsSet(type).forEach(this::addInterface);
-        supertypes.values().forEach(this::addMethods);
-        supertypes.keySet().stream()
-                .flatMap(name -> methodsOf(name).values().stream())
+                .forEach(method -> annotated.put(BeanCode.signatureOf(method), method));
+        lockedTypes.addAll(code.typesWith(annotated.keySet()));
+        code.methods()
                 .filter(this::isEntry)
                 .sorted(Comparator.comparing((MethodBody method) -> !isExposed(method))
                         .thenComparing(method -> method.is(Opcodes.ACC_PRIVATE)))
@@ -122,7 +100,7 @@ final class SelfInvocations {
         String remedy = "Call the method through the proxy, for example by injecting the bean into itself with @Lazy,"
                 + " or move it to another bean. To lock in code, use LockTemplate. If the caller needs no lock of its"
                 + " own, let both call a private method without the annotation.";
-        if (!certain.isEmpty() && !unreadable) {
+        if (!certain.isEmpty() && code.isComplete()) {
             throw Annotated.refusal(
                     annotation,
                     certain.values().iterator().next(),
@@ -137,99 +115,26 @@ final class SelfInvocations {
                 remedy));
     }
 
-    private static String signatureOf(Method method) {
-        return method.getName() + Type.getMethodDescriptor(method);
-    }
-
-    private void addInterface(Class<?> added) {
-        // An interface follows all those that extend it.
-        supertypes.remove(Type.getInternalName(added));
-        supertypes.put(Type.getInternalName(added), added);
-        List.of(added.getInterfaces()).forEach(this::addInterface);
-    }
-
-    private void addMethods(Class<?> supertype) {
-        for (Method method : supertype.getDeclaredMethods()) {
-            annotationNames.merge(signatureOf(method), Arrays.toString(method.getAnnotations()), String::concat);
-            if (annotated.containsKey(signatureOf(BridgeMethodResolver.getMostSpecificMethod(method, type)))) {
-                supertypes.values().stream()
-                        .filter(supertype::isAssignableFrom)
-                        .forEach(subtype -> lockedTypes.add(Type.getDescriptor(subtype)));
-            }
-        }
-    }
-
-    private boolean hasAnnotation(MethodBody method, String names) {
-        return annotationNames.getOrDefault(method.signature(), "").matches("(?s).*(" + names + ")\\(.*");
-    }
-
-    /** Returns the methods of a supertype or of a class that is nested in one, and none for any other class. */
-    private Map<String, MethodBody> methodsOf(String name) {
-        if (name.startsWith("java/")) {
-            return Map.of(); // the JDK may be newer than Spring's ASM
-        }
-        return classes.computeIfAbsent(
-                name,
-                absent -> supertypes.entrySet().stream()
-                        .filter(outer -> name.equals(outer.getKey()) || name.startsWith(outer.getKey() + "$"))
-                        .findFirst()
-                        .map(outer -> read(outer.getValue(), name))
-                        .orElse(Map.of()));
-    }
-
-    private Map<String, MethodBody> read(Class<?> neighbor, String name) {
-        try (InputStream in = neighbor.getResourceAsStream("/" + name + ".class")) {
-            return MethodBody.readAll(in);
-        } catch (IOException | RuntimeException e) { // ASM reports what it does not support with unchecked exceptions
-            unreadable = true;
-            LOG.warn(
-                    "cannot read the class {} ({}), so check yourself that {} does not call its own methods with @{}",
-                    name.replace('/', '.'),
-                    e.toString(),
-                    type.getName(),
-                    annotation.getSimpleName());
-            return Map.of();
-        }
-    }
-
-    /** Returns the method that a call on the bean runs. */
-    private @Nullable MethodBody resolve(int opcode, String owner, String signature) {
-        MethodBody own = methodsOf(owner).get(signature);
-        boolean virtual = opcode == Opcodes.INVOKEVIRTUAL || opcode == Opcodes.INVOKEINTERFACE;
-        if (own != null && (!virtual || own.is(Opcodes.ACC_PRIVATE) || signature.startsWith("<init>"))) {
-            return own;
-        }
-        return supertypes.keySet().stream()
-                .dropWhile(name -> !virtual && !name.equals(owner))
-                .map(name -> methodsOf(name).get(signature))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
-    }
-
     private boolean isEntry(MethodBody method) {
         // Nearly every functional interface has combinators such as andThen, and few beans use them.
-        boolean combinator = ownerOf(method).isInterface() && method.signature().endsWith(")L" + method.owner() + ";");
+        boolean combinator =
+                code.ownerOf(method).isInterface() && method.signature().endsWith(")L" + method.owner() + ";");
         return !combinator
                 && !method.is(Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC)
-                && method.equals(resolve(Opcodes.INVOKEVIRTUAL, method.owner(), method.signature()));
-    }
-
-    private Class<?> ownerOf(MethodBody method) {
-        return Objects.requireNonNull(supertypes.get(method.owner()));
+                && method.equals(code.resolve(Opcodes.INVOKEVIRTUAL, method.owner(), method.signature()));
     }
 
     private boolean isExposed(MethodBody method) {
         return method.is(Opcodes.ACC_PUBLIC)
                 || annotated.containsKey(method.signature())
-                || hasAnnotation(method, LIFECYCLE + "|Scheduled|Listener");
+                || code.hasAnnotation(method, LIFECYCLE + "|Scheduled|Listener");
     }
 
     private void start(MethodBody method) {
         if (subclassProxy
                 && method.is(Opcodes.ACC_FINAL)
                 && !method.is(Opcodes.ACC_PRIVATE)
-                && !hasAnnotation(method, LIFECYCLE)) {
+                && !code.hasAnnotation(method, LIFECYCLE)) {
             runOnProxy(method);
             return;
         }
@@ -238,10 +143,7 @@ final class SelfInvocations {
         boolean helper = !isExposed(method) && reached.contains(method);
         if (!helper || !method.is(Opcodes.ACC_PRIVATE | Opcodes.ACC_PROTECTED)) {
             // The application may never use the default methods that a library's interface offers.
-            boolean offered = ownerOf(method).isInterface()
-                    && !Objects.equals(
-                            ownerOf(method).getProtectionDomain().getCodeSource(),
-                            type.getProtectionDomain().getCodeSource());
+            boolean offered = code.ownerOf(method).isInterface() && code.isFromLibrary(method);
             String descriptor = method.signature().substring(method.name().length());
             List<String> slots = IntStream.range(0, Origins.slots(descriptor, false))
                     .mapToObj(Origins::ofSlot)
@@ -260,7 +162,7 @@ final class SelfInvocations {
     private void runOnProxy(MethodBody method) {
         if (reached.add(method)) {
             method.calls().stream()
-                    .map(call -> resolve(call.opcode(), call.owner(), call.signature()))
+                    .map(call -> code.resolve(call.opcode(), call.owner(), call.signature()))
                     .filter(callee ->
                             callee != null && callee.is(Opcodes.ACC_PRIVATE | Opcodes.ACC_FINAL | Opcodes.ACC_STATIC))
                     .forEach(this::runOnProxy);
@@ -322,7 +224,7 @@ final class SelfInvocations {
                     && !entry.locks().isEmpty()
                     && call.signature().startsWith(entry.method().name() + "(");
             MethodBody callee = onBean || creates || call.opcode() == Opcodes.INVOKESTATIC
-                    ? resolve(call.opcode(), call.owner(), call.signature())
+                    ? code.resolve(call.opcode(), call.owner(), call.signature())
                     : null;
             if (onBean && !toSuper && target != null) {
                 judge(entry, target, locksOf(call.signature(), operands), operands.get(0));
@@ -351,7 +253,8 @@ final class SelfInvocations {
     }
 
     private String describe(Entry entry) {
-        return ownerOf(entry.method()).getSimpleName() + "." + entry.method().name();
+        return code.ownerOf(entry.method()).getSimpleName() + "."
+                + entry.method().name();
     }
 
     /** Follows all methods of a new nested object, such as an anonymous class or a suspending lambda in Kotlin. */
@@ -362,7 +265,7 @@ final class SelfInvocations {
         constructor.assignments().forEach((field, origin) -> fields.put(field, valueOf(origin, arguments)));
         // The superclass of a bound function reference in Kotlin keeps the receiver in this field.
         fields.putIfAbsent(Origins.ofField(constructor.owner(), "receiver"), valueOf(Origins.ofSlot(1), arguments));
-        methodsOf(constructor.owner()).values().forEach(method -> follow(method, fields, entry));
+        code.methodsOf(constructor.owner()).values().forEach(method -> follow(method, fields, entry));
     }
 
     private void judge(Entry entry, Method target, List<DeclaredLock> needed, String receiver) {
