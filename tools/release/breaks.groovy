@@ -6,14 +6,17 @@ def changelog = new File(System.getProperty('maven.multiModuleProjectDirectory')
 // Only the steps from the last release count, and not a mention among the features or under a later heading.
 def steps = changelog.split(/(?m)^## /)[1].split(/(?m)^#+ /).find { it.startsWith('Upgrade steps') } ?: ''
 def isBreak = { !it.binaryCompatible || !it.sourceCompatible }
+// japicmp also reports the members that were visible only in their package.
+def wasVisible = { !(it.accessModifier.oldModifier.orElse(null)?.name() in ['PRIVATE', 'PACKAGE_PROTECTED']) }
 
 def breaks = new TreeSet<String>()
 for (type in jApiClasses.findAll(isBreak)) {
     def name = type.fullyQualifiedName.tokenize('.').last().replace('$', '.')
     def members = type.changeStatus == JApiChangeStatus.REMOVED ? [] : (type.methods + type.fields).findAll(isBreak)
-    breaks.addAll(members.collect { name + '.' + it.name })
-    def declaration = type.compatibilityChanges + type.constructors + type.interfaces + type.superclass
-    if (members.isEmpty() || declaration.any(isBreak)) {
+    def constructors = type.constructors.findAll(isBreak)
+    breaks.addAll(members.findAll(wasVisible).collect { name + '.' + it.name })
+    def declaration = type.compatibilityChanges + constructors.findAll(wasVisible) + type.interfaces + type.superclass
+    if ((members + constructors).isEmpty() || declaration.any(isBreak)) {
         breaks.add(name)
     }
 }
