@@ -5,6 +5,7 @@ import dev.baton.client.internal.Arguments;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A scheduler that runs each occurrence of a job on only one of several instances. Every instance schedules the same
@@ -49,15 +50,17 @@ public final class DistributedScheduler {
     private final String path;
     private final String instance;
     private final InstantSource clock;
-    private final JobPermits permits;
+
+    /** Null without a limit, where each job is a group of its own. */
+    private final ScheduledJob.@Nullable Group group;
 
     private DistributedScheduler(
-            BatonClient client, String path, String instance, InstantSource clock, JobPermits permits) {
+            BatonClient client, String path, String instance, InstantSource clock, ScheduledJob.@Nullable Group group) {
         this.client = Objects.requireNonNull(client, "client");
         this.path = Arguments.path(path);
         this.instance = Arguments.notBlank("instance", instance);
         this.clock = Objects.requireNonNull(clock, "clock");
-        this.permits = permits;
+        this.group = group;
     }
 
     /**
@@ -66,8 +69,7 @@ public final class DistributedScheduler {
      * @param instance the name of this instance, as recorded in the history
      */
     public static DistributedScheduler on(BatonClient client, String path, String instance) {
-        return new DistributedScheduler(
-                client, path, instance, InstantSource.system(), new JobPermits(Integer.MAX_VALUE));
+        return new DistributedScheduler(client, path, instance, InstantSource.system(), null);
     }
 
     /**
@@ -76,7 +78,7 @@ public final class DistributedScheduler {
      * in the past.
      */
     public DistributedScheduler withClock(InstantSource newClock) {
-        return new DistributedScheduler(client, path, instance, newClock, permits);
+        return new DistributedScheduler(client, path, instance, newClock, group);
     }
 
     /**
@@ -95,14 +97,15 @@ public final class DistributedScheduler {
      * @throws IllegalArgumentException if the limit is less than 1
      */
     public DistributedScheduler withConcurrency(int limit) {
-        JobPermits limited = new JobPermits(Arguments.atLeast("concurrency", limit, 1));
+        var limited = new ScheduledJob.Group(client, Arguments.atLeast("concurrency", limit, 1));
         return new DistributedScheduler(client, path, instance, clock, limited);
     }
 
     /** Schedules a job until the returned object is closed. A new job first runs at its next scheduled time. */
     public ScheduledJob schedule(JobSpec job, JobTask task) {
         Objects.requireNonNull(task, "task");
-        ScheduledJob scheduled = new ScheduledJob(client, path + "/" + job.name(), instance, clock, permits, job, task);
+        var own = group != null ? group : new ScheduledJob.Group(client, 1);
+        ScheduledJob scheduled = new ScheduledJob(client, path + "/" + job.name(), instance, clock, own, job, task);
         scheduled.start();
         return scheduled;
     }

@@ -104,16 +104,23 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
     private volatile @Nullable JobAttempt attempt;
     private volatile boolean shutdownTimedOut;
 
+    /** The jobs under one concurrency limit share its permits, and so the worker to which those are confined. */
+    record Group(JobPermits permits, Executor worker) {
+        Group(BatonClient client, int limit) {
+            this(new JobPermits(limit), RecipeContext.of(client).newWorker());
+        }
+    }
+
     ScheduledJob(
             BatonClient client,
             String path,
             String instance,
             InstantSource clock,
-            JobPermits permits,
+            Group group,
             JobSpec spec,
             JobTask task) {
         super(client, path);
-        this.steps = context.newWorker();
+        this.steps = group.worker();
         this.clock = clock;
         this.instance = instance;
         this.spec = spec;
@@ -125,7 +132,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
         this.mutex = Mutex.on(this.client, path + "/lock", owner);
         this.registration = newRegistration();
         this.machine = new JobMachine(spec, MISFIRE_THRESHOLD.toMillis(), instance, new Commands());
-        this.permits = permits;
+        this.permits = group.permits();
         this.onPermit = () -> steps.execute(machine::permitted);
     }
 

@@ -86,7 +86,7 @@ final class ClusterJobs
     private final Supplier<String> root;
     private final String instance;
     private final boolean enabled;
-    private final int concurrency;
+    private final @Nullable Integer concurrency;
     private final Supplier<ObservationRegistry> observations;
     private final Map<String, Job> found = new ConcurrentHashMap<>();
 
@@ -142,8 +142,8 @@ final class ClusterJobs
         this.instance = instance;
         BatonJobProperties properties = Binder.get(environment).bindOrCreate("baton.jobs", BatonJobProperties.class);
         this.enabled = properties.enabled();
-        this.concurrency = Objects.requireNonNullElse(properties.concurrency(), Integer.MAX_VALUE);
-        if (concurrency < 1) {
+        this.concurrency = properties.concurrency();
+        if (concurrency != null && concurrency < 1) {
             throw new BatonConfigurationException(
                     "baton.jobs.concurrency",
                     String.valueOf(concurrency),
@@ -410,7 +410,8 @@ final class ClusterJobs
                 return;
             }
             if (scheduler == null) {
-                scheduler = DistributedScheduler.on(client, path, instance).withConcurrency(concurrency);
+                DistributedScheduler unlimited = DistributedScheduler.on(client, path, instance);
+                scheduler = concurrency == null ? unlimited : unlimited.withConcurrency(concurrency);
             }
             specs.forEach((name, spec) -> {
                 if (scheduled.get(name) instanceof ScheduledJob current) {
