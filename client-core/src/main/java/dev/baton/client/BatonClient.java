@@ -584,7 +584,8 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * <p>Closing the session hands this client's locks to other clients, so the holders are told first:
      * {@code isHeld()} and {@code isLeader()} return false as soon as this method is called, and tasks running under a
      * lock or leadership are interrupted. The session stays open until those tasks return or the close timeout elapses.
-     * If the timeout elapses first, the client logs a warning and closes the session anyway.
+     * If the timeout elapses first, the client logs a warning, disconnects and leaves the session to expire, so that
+     * its locks and ephemeral znodes remain for a session timeout.
      *
      * <p>Requests that have been sent by then still receive their replies; all others fail with
      * {@code ClientClosedException}. If the client is disconnected, it tries to reconnect until the close timeout

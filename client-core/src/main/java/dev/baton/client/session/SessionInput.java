@@ -187,8 +187,12 @@ public sealed interface SessionInput {
         }
     }
 
-    /** The application is closing the client and its session. */
-    record Close() implements SessionInput {
+    /**
+     * The application is closing the client.
+     *
+     * @param endsSession false to leave the session to expire
+     */
+    record Close(boolean endsSession) implements SessionInput {
         @Override
         public Kind kind() {
             return Kind.CLOSE;

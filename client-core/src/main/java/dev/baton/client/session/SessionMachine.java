@@ -142,7 +142,7 @@ public final class SessionMachine {
             case DEADLINE -> {
                 // nothing to do here: every step checks the deadlines below
             }
-            case CLOSE -> close(nowNanos, out);
+            case CLOSE -> close(((SessionInput.Close) input).endsSession(), nowNanos, out);
         }
         // Check the deadlines on every input, not only on DEADLINE: the timer may fire late, and an expired session or
         // operation must be noticed before anything more is sent.
@@ -517,11 +517,15 @@ public final class SessionMachine {
      * If the client is disconnected, it reconnects just to close the session, so that its ephemeral znodes do not
      * linger until the session expires. Listeners are not told about that connection.
      */
-    private void close(long now, SessionOutbox out) {
+    private void close(boolean endsSession, long now, SessionOutbox out) {
         if (closing) {
             return;
         }
         closing = true;
+        if (!endsSession) {
+            completeClose("the session was left to expire", out);
+            return;
+        }
         operations.failWaiting(this::closedException, out);
         closeDeadlineNanos = now + config.closeTimeoutNanos();
         if (!connection.isEnded()) {

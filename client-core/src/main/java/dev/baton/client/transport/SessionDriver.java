@@ -198,14 +198,23 @@ public final class SessionDriver {
         blockingTasks.tell(new SessionInput.RenewLease());
     }
 
-    /** Closes the session. The future completes on the event loop once the client is closed. */
+    /** Closes the session, unless it is abandoned. The future completes on the event loop once the client is closed. */
     public CompletableFuture<Void> closeAsync() {
+        return close(/* endsSession= */ true);
+    }
+
+    /** Starts to close the client without telling the server, so that the session remains until it expires. */
+    public void abandon() {
+        var unused = close(/* endsSession= */ false);
+    }
+
+    private CompletableFuture<Void> close(boolean endsSession) {
         if (closeRequested.compareAndSet(false, true)) {
             try {
                 loop.execute(() -> {
                     // Pass on earlier submissions first, so that they are sent ahead of the close request.
                     drainSubmitted();
-                    turn(new SessionInput.Close());
+                    turn(new SessionInput.Close(endsSession));
                 });
             } catch (RejectedExecutionException e) {
                 closed.complete(null);

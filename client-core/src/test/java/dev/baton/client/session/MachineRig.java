@@ -351,7 +351,7 @@ final class MachineRig {
     }
 
     void close() {
-        step(new SessionInput.Close());
+        step(new SessionInput.Close(true));
     }
 
     static Stat stat(long zxid) {

@@ -170,7 +170,7 @@ class SessionMachineRandomTest {
             long end = now + MachineRig.config().closeTimeoutNanos();
             lastOfUsers = attempt;
             long known = machine.sessionId();
-            step(new SessionInput.Close());
+            step(new SessionInput.Close(true));
             while (machine.state() != ConnectionState.CLOSED) {
                 known = machine.sessionId();
                 assertThat(now).as("seed %s: closed in time", seed).isLessThan(end);

@@ -313,7 +313,7 @@ public final class PartitionAssigner implements AutoCloseable {
             Partition partition = partitionOf(ticket);
             working.add(partition);
             LOG.debug("starting work on a partition {}", partition);
-            context.delayCloseUntil(Objects.requireNonNull(claims.get(ticket)).workEnded);
+            context.keepSessionUntil(Objects.requireNonNull(claims.get(ticket)).workEnded);
             notifyListener(() -> listener.onAssigned(partition));
         }
 

@@ -349,7 +349,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
         }
         HeldNode held = current.node;
         Leadership elected = new Leadership(held, hasTask, callbacks);
-        context.delayCloseUntil(elected.taskReturned());
+        context.keepSessionUntil(elected.taskReturned());
         leadership = elected;
         lastLeadership = elected;
         current.leadership = elected;

@@ -107,7 +107,7 @@ public final class LeaderLatch implements AutoCloseable {
      *       znode remains until the task has returned. No other process can lead in the meantime, unless the session
      *       expires or {@link LeaderOptions#withRevocationGrace} sets a limit.
      *   <li><b>If the client is closed</b>, the latch interrupts the task. To allow a graceful shutdown, the session
-     *       stays open until the task has returned or the close timeout has elapsed.
+     *       stays open until the task has returned. After the close timeout, the client leaves the session to expire.
      *   <li><b>If the task returns</b>, the leadership ends and the latch rejoins behind the waiting participants.
      *   <li><b>If the task throws an exception</b>, the latch logs it, ends the leadership and rejoins after one
      *       second.

@@ -42,9 +42,9 @@ abstract class AbstractHandle implements DistributedLease {
     abstract ListenerRegistration follow(Executor thread, Consumer<LockState> listener);
 
     /**
-     * Keeps the sessions behind this handle open until a task has returned; see {@link RecipeContext#delayCloseUntil}.
+     * Keeps the sessions behind this handle open until a task has returned; see {@link RecipeContext#keepSessionUntil}.
      */
-    abstract void delayCloseUntil(CompletableFuture<?> returned);
+    abstract void keepSessionUntil(CompletableFuture<?> returned);
 
     public abstract CompletableFuture<LostReason> lost();
 

@@ -35,8 +35,8 @@ abstract class DerivedHandle extends AbstractHandle {
     }
 
     @Override
-    final void delayCloseUntil(CompletableFuture<?> returned) {
-        parts.forEach(part -> AbstractHandle.of(part).delayCloseUntil(returned));
+    final void keepSessionUntil(CompletableFuture<?> returned) {
+        parts.forEach(part -> AbstractHandle.of(part).keepSessionUntil(returned));
     }
 
     @Override

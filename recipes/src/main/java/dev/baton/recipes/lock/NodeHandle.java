@@ -148,8 +148,8 @@ final class NodeHandle extends AbstractHandle implements LockHandle {
     }
 
     @Override
-    void delayCloseUntil(CompletableFuture<?> returned) {
-        context.delayCloseUntil(returned);
+    void keepSessionUntil(CompletableFuture<?> returned) {
+        context.keepSessionUntil(returned, held::remainsWithSession);
     }
 
     @Override

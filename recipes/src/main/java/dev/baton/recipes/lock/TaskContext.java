@@ -55,7 +55,7 @@ abstract class TaskContext implements DistributedLease {
         ListenerRegistration states = handle.follow(Runnable::run, this::onState);
         CompletableFuture<@Nullable Void> returned = new CompletableFuture<>();
         try {
-            handle.delayCloseUntil(returned);
+            handle.keepSessionUntil(returned);
             if (!handle.isHeld()) {
                 cancel("the lock is not held");
             }

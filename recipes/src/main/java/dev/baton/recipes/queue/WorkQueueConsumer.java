@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Processes the items of a {@link WorkQueue} until it is closed. See {@link WorkQueue#consume}. Thread-safe.
  *
  * <p>For a graceful shutdown, close the consumer before the client. Closing the client interrupts running handlers
- * immediately, and waits for them only up to its close timeout.
+ * immediately, and waits for them only up to its close timeout. After that, their items stay claimed until the session
+ * expires.
  */
 public final class WorkQueueConsumer implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(WorkQueueConsumer.class);
@@ -87,7 +88,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
     }
 
     WorkQueueConsumer start() {
-        ListenerRegistration closeStep = context.beforeClose(this::stopWithClient);
+        ListenerRegistration closeStep = context.beforeClose(this::stopWithClient, () -> !activeItems.isEmpty());
         stopped.thenRun(closeStep::close);
         threads.forEach(Thread::start);
         return this;

@@ -8,39 +8,51 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Locks a directory against a second server, in this process or another one. The operating system releases the lock
  * when the process exits.
  */
 final class DirLock implements Closeable {
-    private static final String NAME = "baton.lock";
+    private final FileChannel guard;
+    private final FileChannel lock;
 
-    private final FileChannel channel;
-
-    private DirLock(FileChannel channel) {
-        this.channel = channel;
+    private DirLock(FileChannel guard, FileChannel lock) {
+        this.guard = guard;
+        this.lock = lock;
     }
 
     /** @throws StorageException if another server has locked the directory */
     static DirLock take(Path dir) throws IOException {
-        Path file = dir.resolve(NAME);
+        // On POSIX, a process loses its lock when it closes any descriptor of the file. So a second server in this JVM
+        // must be refused before it opens baton.lock. The JVM's own table of locks does that, across class loaders.
+        FileChannel guard = lock(dir, "baton.guard");
+        try {
+            return new DirLock(guard, lock(dir, "baton.lock"));
+        } catch (IOException | RuntimeException e) {
+            guard.close();
+            throw e;
+        }
+    }
+
+    private static FileChannel lock(Path dir, String name) throws IOException {
+        Path file = dir.resolve(name);
         FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             FileOpener.REAL.restrict(file);
-            FileLock lock = tryLock(channel);
-            if (lock == null) {
+            if (tryLock(channel) == null) {
                 throw new StorageException("Directory " + dir + " is in use by another server (" + file
                         + " is locked). Give each server its own dataDir, or stop the other one.");
             }
-            return new DirLock(channel);
+            return channel;
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
         }
     }
 
-    private static @org.jspecify.annotations.Nullable FileLock tryLock(FileChannel channel) throws IOException {
+    private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
         try {
             return channel.tryLock();
         } catch (OverlappingFileLockException e) {
@@ -48,9 +60,11 @@ final class DirLock implements Closeable {
         }
     }
 
-    /** Releases the lock. The file is kept, because deleting it would race with the next server that takes the lock. */
+    /** Releases the lock. The files are kept, because deleting them would race with the next server. */
     @Override
     public void close() throws IOException {
-        channel.close();
+        try (guard) {
+            lock.close();
+        }
     }
 }

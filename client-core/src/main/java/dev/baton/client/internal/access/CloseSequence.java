@@ -6,15 +6,17 @@ import dev.baton.client.transport.BackgroundThreads;
 import dev.baton.client.transport.SessionDriver;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
  * Closes a client in an order that is safe for lock holders. Closing the session hands its locks to other clients, so
- * the lease is revoked first, then the recipes stop their work, and only then is the session closed. Thread-safe.
+ * the lease is revoked first, then the recipes stop their work, and only then is the session closed. If work under a
+ * lease outlasts the timeout, the session is left to expire instead. Thread-safe.
  */
 public final class CloseSequence {
     private static final SafeLogger LOG = SafeLogger.of(CloseSequence.class);
@@ -24,7 +26,7 @@ public final class CloseSequence {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     // guarded by this
-    private final Set<Supplier<CompletableFuture<?>>> steps = new LinkedHashSet<>();
+    private final Map<Supplier<CompletableFuture<?>>, BooleanSupplier> steps = new LinkedHashMap<>();
     private volatile boolean started;
 
     public CloseSequence(SessionDriver driver, Duration timeout) {
@@ -40,9 +42,13 @@ public final class CloseSequence {
         return started;
     }
 
-    /** Adds a step to run before the session is closed. It does not run if closing has already started. */
-    public synchronized ListenerRegistration add(Supplier<CompletableFuture<?>> step) {
-        steps.add(step);
+    /**
+     * Adds a step to run before the session is closed. It does not run if closing has already started.
+     *
+     * @param isWorking whether the application still works under a lease that the step is to end
+     */
+    public synchronized ListenerRegistration add(Supplier<CompletableFuture<?>> step, BooleanSupplier isWorking) {
+        steps.put(step, isWorking);
         return () -> remove(step);
     }
 
@@ -65,7 +71,7 @@ public final class CloseSequence {
     private void stopRecipes() {
         List<Supplier<CompletableFuture<?>>> due;
         synchronized (this) {
-            due = List.copyOf(steps);
+            due = List.copyOf(steps.keySet());
         }
         List<CompletableFuture<?>> stopping = new ArrayList<>();
         for (Supplier<CompletableFuture<?>> step : due) {
@@ -87,13 +93,28 @@ public final class CloseSequence {
     }
 
     private void stopWaiting(CompletableFuture<Void> stopped) {
-        if (stopped.complete(null)) {
+        if (stopped.isDone()) {
+            return;
+        }
+        List<BooleanSupplier> work;
+        synchronized (this) {
+            work = List.copyOf(steps.values());
+        }
+        String session = Long.toHexString(driver.sessionId());
+        if (work.stream().anyMatch(BooleanSupplier::getAsBoolean)) {
             LOG.warn(
-                    "closing session 0x{} although a recipe's task, listener or cleanup has not finished"
-                            + " within {} ms. Work under a lock can overlap with the next holder. Make the task"
-                            + " respond to interrupts, or raise the close timeout",
-                    Long.toHexString(driver.sessionId()),
+                    "leaving session 0x{} to expire, because a task or listener still runs under one of its locks after"
+                            + " {} ms. Other clients wait for its locks until then. Make the task respond to"
+                            + " interrupts, or raise the close timeout",
+                    session,
+                    timeout.toMillis());
+            driver.abandon();
+        } else {
+            LOG.warn(
+                    "closing session 0x{} although a recipe's listener or cleanup has not finished within {} ms",
+                    session,
                     timeout.toMillis());
         }
+        stopped.complete(null);
     }
 }

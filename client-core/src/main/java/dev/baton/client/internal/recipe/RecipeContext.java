@@ -720,16 +720,38 @@ public final class RecipeContext {
      * client {@linkplain #isClosing is already closing}.
      */
     public ListenerRegistration beforeClose(Supplier<CompletableFuture<?>> step) {
-        return access().closing().add(step);
+        return beforeClose(step, () -> false);
     }
 
     /**
-     * Delays closing the session until the given future completes, for up to the close timeout. Use it while user code
-     * runs under a lock, or while a recipe has work to finish, such as undoing a cancelled call. Must be called before
-     * the client starts closing.
+     * Like {@link #beforeClose(Supplier)}, for a step that stops the application's work under a lease.
+     *
+     * @param isWorking asked when the close timeout elapses. If the work still runs, the client leaves its session to
+     *     expire, because closing it would admit the next holder
      */
-    public void delayCloseUntil(CompletableFuture<?> workStopped) {
-        ListenerRegistration step = beforeClose(() -> workStopped);
+    public ListenerRegistration beforeClose(Supplier<CompletableFuture<?>> step, BooleanSupplier isWorking) {
+        return access().closing().add(step, isWorking);
+    }
+
+    /**
+     * Delays closing the session until the given future completes, for up to the close timeout. Use it while a recipe
+     * has work to finish, such as undoing a cancelled call. Must be called before the client starts closing.
+     */
+    public void delayCloseUntil(CompletableFuture<?> finished) {
+        keepSessionUntil(finished, () -> false);
+    }
+
+    /**
+     * Like {@link #delayCloseUntil}, for the application's work under a lease: if that outlasts the close timeout, the
+     * client leaves its session to expire.
+     */
+    public void keepSessionUntil(CompletableFuture<?> workStopped) {
+        keepSessionUntil(workStopped, () -> true);
+    }
+
+    /** Like {@link #keepSessionUntil(CompletableFuture)}, for work that may outlive the znode of its lease. */
+    public void keepSessionUntil(CompletableFuture<?> workStopped, BooleanSupplier hasZnode) {
+        ListenerRegistration step = beforeClose(() -> workStopped, () -> !workStopped.isDone() && hasZnode.getAsBoolean());
         workStopped.whenComplete((done, error) -> step.close());
     }
 

@@ -112,6 +112,11 @@ public final class HeldNode {
         return isLostOrReleased() ? 0 : lease.remainingNanos();
     }
 
+    /** Returns whether the znode lasts until its session ends. Closing the client loses it, but does not delete it. */
+    public boolean remainsWithSession() {
+        return !isLostOrReleased() || lost.getNow(null) == LostReason.CLIENT_CLOSED;
+    }
+
     /** Returns the time until the znode is suspended, unless the lease is renewed first. */
     public long nanosUntilSuspension() {
         return Math.max(0, remainingNanos() - lease.marginNanos());

@@ -34,7 +34,8 @@ final class SessionMonitor {
             tellAll(Sessions.eventOf(change));
             stopIfClientEnded();
         });
-        var unusedStep = root.beforeClose(this::stopParticipants);
+        // A listener that has not returned may still be stopping the work under its lock or leadership.
+        var unusedStep = root.beforeClose(this::stopParticipants, () -> !root.blocking().holders().finished().isDone());
     }
 
     /** Returns the monitor of a recipe's client. */

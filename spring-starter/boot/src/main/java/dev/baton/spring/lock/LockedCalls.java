@@ -226,7 +226,10 @@ final class LockedCalls implements CallLocks, RecipeSource {
     Hold hold(BatonClient client, String path, LockHandle handle, @Nullable Observation parent, boolean task) {
         Observation observation = observations.startHold(path, handle, parent);
         active.held(path, handle, observation);
+        CompletableFuture<@Nullable Void> freed = new CompletableFuture<>();
+        RecipeContext.of(client).keepSessionUntil(freed);
         return new Hold(client, path, handle, observation, task, () -> {
+            freed.complete(null);
             active.released(handle);
             CompletableFuture<Void> deletion = RecipeContext.awaited(handle.releaseAsync());
             deletions.put(path, deletion);

@@ -150,6 +150,7 @@ public final class BatonLockProvider implements ExtensibleLockProvider, AutoClos
                     }
                 });
         due.whenComplete((done, cancellation) -> timer.cancel());
+        RecipeContext.of(client).keepSessionUntil(due); // unlocking cancels it
         return due;
     }
 

@@ -4,7 +4,11 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.Interval;
 import dev.baton.cli.output.Printer;
+import dev.baton.cli.process.ProcessTree;
+import dev.baton.cli.process.Watchdog;
 import dev.baton.client.BatonClient;
+import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.lock.LockContext;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockTimeoutException;
@@ -14,9 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,11 +29,21 @@ import picocli.CommandLine.Parameters;
         description = {
             "Runs a command while holding a lock.",
             "Shows the current holder while it waits for the lock.",
-            "The command gets the fencing token in BATON_FENCING_TOKEN, and is terminated if the lock is lost."
+            "The command gets the fencing token in BATON_FENCING_TOKEN.",
+            "If baton is stopped or may lose the lock, it first ends the command and all processes that it has started."
         },
         footer = {"", "Example:", "  baton lock /locks/backup -- ./backup.sh --full"})
 public final class LockCommand implements Callable<Integer> {
-    private static final long STOP_SECONDS = 5;
+    /** The exit codes of a process that a signal has ended are 128 plus the signal's number. */
+    private static final int SIGNALED_MIN = 129;
+
+    private static final int SIGNALED_MAX = 128 + 64;
+
+    /** How much later than the command this process may notice a signal to both, such as Ctrl-C. */
+    private static final Duration SIGNAL_DELAY = Duration.ofMillis(300);
+
+    /** The part of the session lease that is kept for killing the command. */
+    private static final Duration KILL_TIME = Duration.ofMillis(150);
 
     private final BatonCommand baton;
 
@@ -63,27 +75,17 @@ public final class LockCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException, IOException {
         BatonClient client = baton.client();
-        AtomicReference<@Nullable Process> running = new AtomicReference<>();
+        Thread caller = Thread.currentThread();
         CountDownLatch released = new CountDownLatch(1);
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(() -> end(running.get(), client::close, released), "baton-lock-signal"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> end(caller, released, client), "baton-lock-signal"));
         try (LockHandle lock = acquire(client)) {
-            ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-            builder.environment().put("BATON_FENCING_TOKEN", Long.toString(lock.fencingToken()));
-            Process process = builder.start();
-            running.set(process);
-            lock.lost().thenAccept(reason -> {
-                if (process.isAlive()) {
-                    baton.printNote("Lost the lock " + path + " (" + reason + "). Terminating the command.");
-                    process.destroy();
-                }
-            });
-            while (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-                if (lock.lost().isDone()) {
-                    process.destroyForcibly();
-                }
-            }
-            return lock.lost().isDone() ? ExitCode.FAILED : process.exitValue();
+            return lock.run(lease -> runCommand(lock, lease));
+        } catch (LockLostException e) {
+            baton.printNote("The command did not finish under the lock: " + e.getMessage());
+            return ExitCode.FAILED;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return ExitCode.FAILED;
         } catch (LockTimeoutException e) {
             if (!e.isBusy()) {
                 throw e;
@@ -93,6 +95,44 @@ public final class LockCommand implements Callable<Integer> {
             return ExitCode.FAILED;
         } finally {
             released.countDown();
+        }
+    }
+
+    /** Returns only when nothing runs that needs the lock. A signal and the early warning both interrupt it. */
+    private int runCommand(LockHandle lock, LockContext lease) throws IOException {
+        // The name is unique rather than the value, so that the marks of nested locks add up.
+        String mark = "BATON_RUN_" + Long.toHexString(ThreadLocalRandom.current().nextLong());
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+        builder.environment().put("BATON_FENCING_TOKEN", Long.toString(lock.fencingToken()));
+        builder.environment().put(mark, "1");
+        try (Watchdog watchdog = new Watchdog(mark)) {
+            Process process = builder.start();
+            watchdog.watch(process);
+            ProcessTree tree = new ProcessTree(List.of(process.toHandle()), mark);
+            if (!exitsNormally(process, tree)) {
+                if (lease.isCancelled()) {
+                    baton.printNote("May lose the lock " + path + ". Terminating the command.");
+                }
+                tree.stop(() -> lock.remainingLease().compareTo(KILL_TIME) < 0, baton::printNote);
+            }
+            return process.onExit().join().exitValue();
+        }
+    }
+
+    /** Waits for the command, and returns whether it has ended of its own accord. Then it may leave a daemon behind. */
+    private static boolean exitsNormally(Process process, ProcessTree tree) {
+        try {
+            int code = process.waitFor();
+            if (code >= SIGNALED_MIN && code <= SIGNALED_MAX) {
+                return false;
+            }
+            if (tree.isRunning()) {
+                // A script that traps a signal can exit with any code, before this thread is interrupted.
+                Thread.sleep(SIGNAL_DELAY.toMillis());
+            }
+            return true;
+        } catch (InterruptedException e) {
+            return false;
         }
     }
 
@@ -109,25 +149,14 @@ public final class LockCommand implements Callable<Integer> {
         }
     }
 
-    /**
-     * Terminates the command when this process receives a signal, and lets the main thread release the lock.
-     *
-     * @param process the running command, or null while the client is still waiting for the lock
-     * @param close closes the session, which gives up the client's place in the queue
-     */
-    static void end(@Nullable Process process, Runnable close, CountDownLatch released) {
+    /** Keeps this process alive after a signal until the caller has stopped the command, or its wait for the lock. */
+    private static void end(Thread caller, CountDownLatch released, BatonClient client) {
+        if (released.getCount() > 0) {
+            caller.interrupt();
+        }
         try {
-            if (process == null) {
-                close.run();
-            } else {
-                process.destroy();
-                if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-                    process.destroyForcibly().waitFor();
-                }
-            }
-            // Wait for the main thread to release the lock. If the main thread has only just acquired the lock, it will
-            // start the command and then terminate it itself.
-            released.await(STOP_SECONDS, TimeUnit.SECONDS);
+            released.await();
+            client.close(); // a release only starts to delete the znode
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

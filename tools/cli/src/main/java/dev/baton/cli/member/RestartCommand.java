@@ -11,6 +11,7 @@ import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Health;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
+import dev.baton.cli.process.ProcessTree;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.Problem;
 import dev.baton.server.health.Condition;
@@ -189,7 +190,8 @@ public final class RestartCommand implements Callable<Integer> {
         Process process =
                 new ProcessBuilder("sh", "-c", commandOf(member)).inheritIO().start();
         if (!process.waitFor(maxWait.toMillis(), TimeUnit.MILLISECONDS)) {
-            process.destroy();
+            // Without a mark, because a daemon that the command has left behind may be the restarted server.
+            new ProcessTree(List.of(process.toHandle()), /* mark= */ null).stop(() -> false, baton::printNote);
             throw stopped(
                     "The command for " + member.address() + " did not finish within " + maxWait.toSeconds() + " s.");
         }

@@ -275,7 +275,15 @@ public final class SimClient implements Host, Receiver {
         if (up) {
             closing = true;
             closedSessions.add(sessionId());
-            step(new SessionInput.Close());
+            step(new SessionInput.Close(true));
+        }
+    }
+
+    /** Like {@link #close}, but leaves the session to expire. */
+    public void abandon() {
+        if (up) {
+            closing = true;
+            step(new SessionInput.Close(false));
         }
     }
 

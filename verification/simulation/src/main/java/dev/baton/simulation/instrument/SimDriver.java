@@ -173,6 +173,10 @@ public final class SimDriver {
         return closed;
     }
 
+    public void abandon() {
+        SimulatedJdk.host().toLoop(client, client::abandon);
+    }
+
     public ListenerRegistration addListener(ConnectionStateListener listener) {
         Entry entry = new Entry(listener);
         later(() -> {
