@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,7 +80,69 @@ class ClientCloseIT extends RecipeSuite {
         get(client.closeAsync());
 
         assertThat(client.state()).isEqualTo(ConnectionState.CLOSED);
+        assertThat(children(kind, path + "/leader"))
+                .as("the znode of the running task")
+                .hasSize(1);
         stuck.complete(null);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(slow = true, calm = true)
+    @Tag("extended")
+    void workThatOutlastsTheCloseTimeoutKeepsItsLock(BackEnd kind) throws Exception {
+        SoftAssertions softly = new SoftAssertions();
+        for (Holder holder : List.of(
+                Holder.LOCKED_TASK,
+                Holder.MULTI_LOCKED_TASK,
+                Holder.LEADER_TASK,
+                Holder.PARTITION,
+                Holder.JOB,
+                Holder.QUEUE_HANDLER)) {
+            BatonClient client = clientWithCloseTimeout(kind.connectString(), Duration.ofMillis(100));
+            String at = path + "/" + holder;
+            Held first = get(holder.compete(new Competitor(client, at, true, Duration.ofSeconds(2), this::closing)));
+            List<String> znodes = client.getEphemerals(at);
+            BatonClient other = client(kind);
+
+            get(client.closeAsync());
+
+            boolean kept = znodes.stream().allMatch(znode -> other.exists(znode).isPresent());
+            boolean stopped =
+                    !first.isActive().getAsBoolean() && first.isNotified().getAsBoolean();
+            softly.assertThat(znodes).as("%s", holder).isNotEmpty();
+            softly.assertThat(kept || stopped)
+                    .as("%s keeps its znodes while it runs", holder)
+                    .isTrue();
+        }
+        softly.assertAll();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(slow = true, calm = true)
+    void workThatHoldsNoLockDoesNotKeepTheSession(BackEnd kind) throws Exception {
+        BatonClient client = clientWithCloseTimeout(kind.connectString(), Duration.ofMillis(300));
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        closing(() -> release.complete(null));
+        CompletableFuture<Void> applying = new CompletableFuture<>();
+        ConfigStore store = ConfigStore.on(client, path + "/config");
+        store.publish(UPDATE);
+        closing(store.subscribe("a", version -> {
+            applying.complete(null);
+            release.join();
+        }));
+        get(applying);
+        LockHandle released = Mutex.on(client, path + "/released").acquire(LIMIT);
+        CompletableFuture<Void> running = new CompletableFuture<>();
+        new Thread(new FutureTask<>(() -> released.run(lease -> running.complete(null) && release.join() == null)))
+                .start();
+        get(running);
+        released.release();
+        LockHandle idle = Mutex.on(client, path + "/idle").acquire(LIMIT);
+
+        get(client.closeAsync());
+
+        release.complete(null);
+        assertThat(children(kind, path + "/idle")).as("%s", idle).isEmpty();
     }
 
     @ParameterizedTest

@@ -9,6 +9,7 @@ import dev.baton.server.config.ProcessDefaults;
 import dev.baton.server.file.DiskFault;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import dev.baton.server.start.StartChecks;
 import dev.baton.server.storage.StorageException;
 import java.io.PrintWriter;
@@ -44,7 +45,7 @@ import picocli.CommandLine.Spec;
         versionProvider = BatonServerMain.Version.class,
         description = {
             "A coordination server for the ZooKeeper protocol.",
-            "Without a configuration file it uses port 2181 and the data directory ./data.",
+            "Without a configuration file it uses port 2181 of 127.0.0.1 and the data directory ./data.",
             "System properties override options in the file, for example -Dzookeeper.tickTime=2000."
         },
         exitCodeListHeading = "Exit codes:%n",
@@ -187,7 +188,8 @@ public final class BatonServerMain implements Callable<Integer> {
 
     private LoadedConfig load() {
         if (!environment) {
-            return ConfigLoader.load(config, strict);
+            LoadedConfig loaded = ConfigLoader.load(config, strict);
+            return config == null ? onLoopback(loaded) : loaded;
         }
         if (config != null) {
             throw new InvalidOptionException(
@@ -198,6 +200,20 @@ public final class BatonServerMain implements Callable<Integer> {
         List<String> warnings = new ArrayList<>(prepared.warnings());
         warnings.addAll(loaded.warnings());
         return new LoadedConfig(loaded.options(), warnings);
+    }
+
+    /** Keeps a server that nobody has configured from being open to the network. */
+    private static LoadedConfig onLoopback(LoadedConfig loaded) {
+        ServerOptions options = loaded.options();
+        if (options.isSet(OptionTable.CLIENT_PORT_ADDRESS)
+                || options.ensembleConfig().isPresent()
+                || !options.hasPlainPort()) {
+            return loaded;
+        }
+        List<String> warnings = new ArrayList<>(loaded.warnings());
+        warnings.add("Without a configuration file, the server listens only on 127.0.0.1. To admit other machines and"
+                + " containers, pass a zoo.cfg, or put -Dzookeeper.clientPortAddress=0.0.0.0 before -jar.");
+        return new LoadedConfig(options.with(OptionTable.CLIENT_PORT_ADDRESS, "127.0.0.1"), warnings);
     }
 
     private int serve(LoadedConfig loaded) {

@@ -308,7 +308,7 @@ public final class OptionTable {
             false,
             "Whether each new leader, or a standalone server at startup, removes the ADMIN permission of world:anyone"
                     + " from the root znode before it accepts writes. Clients can still create and delete top-level"
-                    + " znodes, but cannot make themselves administrators. Define a super user first.");
+                    + " znodes, but cannot change its ACL. Only then does the admin port trust the users whom that ACL names. Define a super user first.");
     public static final ServerOption<String> DIGEST_ALGORITHM = row(
             "DigestAuthenticationProvider.digestAlg",
             OptionType.digestAlgorithms(),

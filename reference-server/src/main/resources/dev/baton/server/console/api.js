@@ -1,12 +1,18 @@
 /** Sends admin commands to the server that served this page. */
 
+import { keyParameter } from './key.js';
+
 const COMMANDS = document.querySelector('meta[name=commands]').content;
 
-/** A command failed. `status` is the HTTP status, or 0 if there was no response. */
+/**
+ * A command failed. `status` is the HTTP status, or 0 if there was no response. `needsKey` tells whether this browser
+ * lacks the key of `baton console`.
+ */
 export class CommandError extends Error {
-  constructor(status, message) {
+  constructor(status, message, needsKey = false) {
     super(message);
     this.status = status;
+    this.needsKey = needsKey;
   }
 
   /** Whether other credentials could help. */
@@ -49,7 +55,7 @@ export class Api {
 export const verify = async (authorization) => (await send('GET', 'identity', authorization)).verified;
 
 async function send(method, name, authorization, parameters = {}, body) {
-  const query = new URLSearchParams(parameters).toString();
+  const query = new URLSearchParams({ ...parameters, ...keyParameter() }).toString();
   const headers = authorization ? { Authorization: authorization } : {};
   let response;
   let json;
@@ -60,7 +66,7 @@ async function send(method, name, authorization, parameters = {}, body) {
     json = null;
   }
   if (json?.error) {
-    throw new CommandError(response.status, json.error);
+    throw new CommandError(response.status, json.error, json.needs_key);
   }
   // The server explains every failure in `error`, so any other failure comes from the network or a proxy.
   if (!json || !response.ok) {

@@ -37,6 +37,9 @@ function Console() {
       document.querySelector('main li[aria-current], main .chosen')?.scrollIntoView({ block: 'center' });
     }
   }, [title]);
+  if (shown.keyError) {
+    return html`<main><h1>The key is missing</h1><p>${shown.keyError.message}</p></main>`;
+  }
   return html`
     <${PageContext.Provider} value=${page}>
       <${Header} shown=${shown} pages=${pages} />

@@ -10,7 +10,7 @@ import { usePage } from './pages.js';
 const EXPLANATION =
   "The ensemble's ACLs determine what you can see and change." +
   ' Changes through a server require the ADMIN permission on the root znode.' +
-  ' From another machine, that ACL must name you explicitly, unless you are the super user.' +
+  ' From another machine, you must be the super user, or named in that ACL on servers with protectRoot=true.' +
   ' At localhost with the default ACL, leave both fields empty.';
 
 /**

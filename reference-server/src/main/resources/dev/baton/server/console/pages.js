@@ -114,6 +114,7 @@ export function useCurrentPage(api) {
       ensemble: ensemble.current,
       health: health.value,
       offline: Boolean(health.error),
+      keyError: health.error?.needsKey ? health.error : null,
       loaded: Date.now(),
     });
     if (!document.hidden) {

@@ -1,5 +1,6 @@
 package dev.baton.server.file;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.server.storage.StorageException;
@@ -18,6 +19,20 @@ class DirLockTest {
      * same group.
      */
     private static final Path NO_CHMOD = Path.of("/proc/self/comm");
+
+    /** Another process sees only the operating system's lock, which Linux lists. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aRefusedServerInTheSameJvmLeavesTheDirectoryLocked(@TempDir Path dir) throws IOException {
+        Closeable first = DirLock.take(dir);
+        try (first) {
+            assertThatThrownBy(() -> DirLock.take(dir)).isInstanceOf(StorageException.class);
+
+            Object inode = Files.getAttribute(dir.resolve("baton.lock"), "unix:ino");
+            assertThat(Files.readString(Path.of("/proc/locks"))).contains(":" + inode + " ");
+        }
+        DirLock.take(dir).close();
+    }
 
     @Test
     @EnabledOnOs(OS.LINUX)

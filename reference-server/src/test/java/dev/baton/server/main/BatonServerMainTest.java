@@ -54,6 +54,21 @@ class BatonServerMainTest {
     }
 
     @Test
+    void withoutAFileTheServerListensOnLoopback() throws IOException {
+        assertThat(run("--print-config")).isZero();
+        assertThat(out.toString()).contains("clientPortAddress=127.0.0.1");
+        assertThat(err.toString()).contains("-Dzookeeper.clientPortAddress=0.0.0.0");
+
+        out.getBuffer().setLength(0);
+        assertThat(run(
+                        "--print-config",
+                        Files.writeString(dir.resolve("zoo.cfg"), "tickTime=2000")
+                                .toString()))
+                .isZero();
+        assertThat(out.toString()).doesNotContain("clientPortAddress=127");
+    }
+
+    @Test
     void printsTheEffectiveConfiguration() throws IOException {
         Path file = Files.writeString(dir.resolve("zoo.cfg"), "tickTime=1234\nfoo=1\n");
 

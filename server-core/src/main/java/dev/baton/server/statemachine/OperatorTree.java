@@ -19,11 +19,13 @@ public final class OperatorTree {
     private final DataTree tree;
     private final AccessControl access;
     private final Identities who;
+    private final boolean isRootProtected;
 
-    OperatorTree(DataTree tree, AccessControl access, Identities who) {
+    OperatorTree(DataTree tree, AccessControl access, Identities who, boolean isRootProtected) {
         this.tree = tree;
         this.access = access;
         this.who = who;
+        this.isRootProtected = isRootProtected;
     }
 
     /** Returns the identities that the operator's credentials have proved. */
@@ -49,9 +51,13 @@ public final class OperatorTree {
     /**
      * Returns whether the root znode's ACL grants all of the permissions to the operator.
      *
-     * @param byName whether to ignore permissions that are granted to everyone
+     * @param byName whether to ignore permissions that are granted to everyone. Names count only with
+     *     {@code protectRoot}, because otherwise any client may have added its own
      */
     public boolean hasRootPermissions(int perms, boolean byName) {
+        if (byName && !isRootProtected && perms != 0) {
+            return who.isSuper();
+        }
         List<Acl> acl = tree.aclOf(tree.root());
         for (int left = perms; left != 0; left &= left - 1) {
             int one = Integer.lowestOneBit(left);
@@ -63,11 +69,16 @@ public final class OperatorTree {
     }
 
     /**
-     * Returns whether the operator may bypass ACLs, as the super user or as one to whom the root znode's ACL grants all
+     * Returns whether the operator may bypass ACLs, as the super user or as one to whom a protected root znode grants all
      * permissions by name. Permissions of everyone do not count, because the default ACL grants them all.
      */
     public boolean isNamedAdministrator() {
         return hasRootPermissions(Perms.ALL, /* byName= */ true);
+    }
+
+    /** Returns whether the credentials are the super user's, or match an administrator's in the root znode's ACL. */
+    public boolean isVerified() {
+        return access.allowsByName(tree.aclOf(tree.root()), Perms.ADMIN, who);
     }
 
     /** Returns whether the ACLs let the operator read every znode, including the password hashes in its ACL. */

@@ -136,7 +136,10 @@ public final class ServerView {
         if (!scheme.isEmpty()) {
             who = service.authenticator.authenticate(who, scheme, proof);
         }
-        return who == null ? null : new OperatorTree(tree, service.access, who);
+        return who == null
+                ? null
+                : new OperatorTree(
+                        tree, service.access, who, context.config.features().protectRoot());
     }
 
     /**

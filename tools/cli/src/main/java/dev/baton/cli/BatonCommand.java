@@ -444,6 +444,11 @@ public final class BatonCommand implements AutoCloseable {
         return AuthInfo.of(text.substring(0, colon), text.substring(colon + 1).getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Returns whether the servers see an identity that other users of this machine lack. */
+    public boolean hasCredentials() {
+        return auth() != null || isOn("tls") && find("tls.certificate") != null;
+    }
+
     /** Returns the context for TLS connections, or null without TLS. */
     public @Nullable SSLContext tls() {
         return isOn("tls") ? TlsSettings.context(this::find) : null;

@@ -59,11 +59,6 @@ public record ServerAddress(String host, int port) {
         }
     }
 
-    /** Returns whether the host is this machine. */
-    public boolean isLocal() {
-        return machine().equals(HERE);
-    }
-
     /** Returns whether the host is {@code localhost} or a loopback address, at which a server treats requests as local. */
     public boolean isLoopback() {
         return host.equals("localhost") || host.matches(LOOPBACK_ADDRESS);
@@ -71,7 +66,7 @@ public record ServerAddress(String host, int port) {
 
     /** Returns whether the host is this machine, but is not given as a loopback address. */
     public boolean hasLoopbackAlias() {
-        return !host.matches(LOOPBACK_ADDRESS) && isLocal();
+        return !host.matches(LOOPBACK_ADDRESS) && machine().equals(HERE);
     }
 
     /** Returns whether both hosts resolve to the same machine. */

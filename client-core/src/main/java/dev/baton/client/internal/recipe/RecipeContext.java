@@ -751,7 +751,8 @@ public final class RecipeContext {
 
     /** Like {@link #keepSessionUntil(CompletableFuture)}, for work that may outlive the znode of its lease. */
     public void keepSessionUntil(CompletableFuture<?> workStopped, BooleanSupplier hasZnode) {
-        ListenerRegistration step = beforeClose(() -> workStopped, () -> !workStopped.isDone() && hasZnode.getAsBoolean());
+        ListenerRegistration step =
+                beforeClose(() -> workStopped, () -> !workStopped.isDone() && hasZnode.getAsBoolean());
         workStopped.whenComplete((done, error) -> step.close());
     }
 

@@ -35,7 +35,9 @@ final class SessionMonitor {
             stopIfClientEnded();
         });
         // A listener that has not returned may still be stopping the work under its lock or leadership.
-        var unusedStep = root.beforeClose(this::stopParticipants, () -> !root.blocking().holders().finished().isDone());
+        var unusedStep = root.beforeClose(
+                this::stopParticipants,
+                () -> !root.blocking().holders().finished().isDone());
     }
 
     /** Returns the monitor of a recipe's client. */

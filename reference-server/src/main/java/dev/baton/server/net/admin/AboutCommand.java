@@ -1,6 +1,5 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.data.Perms;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.ensemble.EnsembleMember.ClientAddress;
@@ -48,7 +47,7 @@ final class AboutCommand {
 
     /** Tells whether the operator is the super user, or an administrator whom the ACL of the root znode names. */
     static JsonObject identity(AdminContext context) {
-        return new JsonObject().with("verified", context.tree().hasRootPermissions(Perms.ADMIN, /* byName= */ true));
+        return new JsonObject().with("verified", context.tree().isVerified());
     }
 
     private static String address(String host, Object port) {

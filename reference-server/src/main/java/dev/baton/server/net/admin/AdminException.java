@@ -26,8 +26,9 @@ public final class AdminException extends RuntimeException {
 
     /** Returns an exception for an operator whom an ACL refuses, and who would have to be an administrator to bypass it. */
     static AdminException aclRefuses(String reason) {
-        return forbidden(reason + " Only the super user, or a user to whom the ACL of the root znode explicitly grants"
-                + " all permissions, can bypass an ACL.");
+        return forbidden(
+                reason + " Only the super user can bypass an ACL or, if the server has protectRoot=true, a user"
+                        + " to whom the ACL of the root znode explicitly grants all permissions.");
     }
 
     /** Returns an exception for a request that refers to something that does not exist. */

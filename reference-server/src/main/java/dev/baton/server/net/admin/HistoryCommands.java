@@ -31,7 +31,7 @@ final class HistoryCommands {
             throw AdminException.unauthorized(
                     "The history files total " + (bytes >> 20) + " MiB. To search more than " + (PUBLIC_BYTES_MAX >> 20)
                             + " MiB, sign in as a user who may read the root znode. From another machine, the root ACL"
-                            + " must name this user explicitly.");
+                            + " must name this user explicitly, and the server needs protectRoot=true.");
         }
         return read(context);
     }

@@ -9,7 +9,8 @@ import java.util.List;
 
 /**
  * The sender of a command over HTTP. For local requests, the ACL of the root znode determines the permissions. For
- * remote requests, the ACL must also name the sender explicitly, because by default it allows everything to everyone.
+ * remote requests, the ACL must also name the sender explicitly, and {@code protectRoot} must be set, because by default
+ * everyone may do everything, including changing that ACL.
  *
  * @param local whether the request was sent to a loopback address, and not through a proxy
  * @param proved the identities authenticated by the operator's certificate

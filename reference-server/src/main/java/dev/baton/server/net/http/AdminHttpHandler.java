@@ -483,7 +483,8 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
             String reason = operator.local()
                     ? "The ACL of the root znode must grant you " + needed + "."
                     : "From another machine, or at an address other than localhost, this command requires the super"
-                            + " user, or a user to whom the ACL of the root znode explicitly grants " + needed + ".";
+                            + " user or, if the server has protectRoot=true, a user to whom the ACL of the root znode explicitly grants "
+                            + needed + ".";
             return anonymous
                     ? failure(AdminError.UNAUTHORIZED, command, NO_CREDENTIALS + ". " + reason)
                     : failure(AdminError.FORBIDDEN, command, "Not authorized. " + reason);

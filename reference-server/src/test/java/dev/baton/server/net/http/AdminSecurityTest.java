@@ -55,11 +55,16 @@ class AdminSecurityTest {
 
     private BatonServer server;
     private int port;
+    private Path data;
 
     @BeforeEach
     void start(@TempDir Path dir) {
-        server = BatonServer.start(TestServers.options(dir)
-                .with(AdminOptions.ENABLED, true)
+        startWith(TestServers.options(dir));
+    }
+
+    private void startWith(ServerOptions options) {
+        data = options.dataDir();
+        server = BatonServer.start(options.with(AdminOptions.ENABLED, true)
                 .with(AdminOptions.PORT, 0)
                 .with(OptionTable.SUPER_DIGEST, "super:lK75jTNcA+U9vtVEw5vB51mj/w4=")
                 .with(AdminOptions.RATE_INTERVAL, 0));
@@ -118,12 +123,48 @@ class AdminSecurityTest {
                 .isEqualTo(200);
         // the digest of "a:b"
         protectRoot(new Acl(31, AclId.ANYONE), new Acl(16, new AclId("digest", "a:3OptnM09ILoVSfbZtd3mB0IViII=")));
+        restartWithProtectRoot();
         AdminCommand<?> reset = Objects.requireNonNull(CommandTable.find("stat_reset"));
         assertThat(fromElsewhere(reset, DIGEST).status()).isEqualTo(200);
         assertThat(fromElsewhere(reset, "Authorization: digest a:c").status()).isEqualTo(403);
         assertThat(fromElsewhere(Objects.requireNonNull(CommandTable.find("snapshot")), DIGEST)
                         .status())
                 .isEqualTo(403);
+    }
+
+    @Test
+    void aClientThatNamesItselfInTheRootIsNoAdministratorWithoutProtectRoot() throws IOException {
+        try (RawClient owner = RawClient.session(server.clientPort())) {
+            List<Acl> closed = List.of(new Acl(31, new AclId("digest", "owner:hash")));
+            assertThat(owner.call(new Create.Request("/secret", new byte[1], closed, 0))
+                            .header()
+                            .err())
+                    .isZero();
+        }
+        // It also locks out everyone else, so the ACL alone does not show that it was ever open.
+        protectRoot(new Acl(31, new AclId("digest", "a:3OptnM09ILoVSfbZtd3mB0IViII=")));
+        List<String> commands = List.of("/commands/snapshot?streaming=true", "/commands/history?path=/secret");
+
+        for (String command : commands) {
+            for (String origin : List.of(REMOTE, "Accept: */*")) {
+                HttpCalls.Reply refused = HttpCalls.get(port, command, DIGEST, origin);
+                assertThat(refused.status()).as("%s, %s", command, origin).isEqualTo(403);
+                assertThat(refused.json().get("error").asText()).contains("protectRoot=true");
+            }
+            assertThat(HttpCalls.get(port, command, SUPER, REMOTE).status()).isEqualTo(200);
+        }
+        assertThat(HttpCalls.post(port, "/commands/stat_reset", DIGEST).status())
+                .isEqualTo(200);
+
+        restartWithProtectRoot();
+        for (String command : commands) {
+            assertThat(HttpCalls.get(port, command, DIGEST, REMOTE).status()).isEqualTo(200);
+        }
+    }
+
+    private void restartWithProtectRoot() {
+        server.close();
+        startWith(TestServers.options(data).withDataDir(data).with(OptionTable.PROTECT_ROOT, true));
     }
 
     @Test

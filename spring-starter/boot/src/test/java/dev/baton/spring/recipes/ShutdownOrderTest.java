@@ -12,6 +12,8 @@ import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.lock.BatonLockAutoConfiguration;
+import dev.baton.spring.lock.LockTemplate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,6 +99,26 @@ class ShutdownOrderTest {
             });
         });
         assertThat(heldToTheEnd.get(60, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void aLockOutlivesTheContextOnlyIfItsTaskDoes(boolean outlives) {
+        String name = "outlives-" + outlives;
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        application
+                .withConfiguration(AutoConfigurations.of(BatonLockAutoConfiguration.class))
+                .withPropertyValues("baton.close-timeout=" + (outlives ? "100ms" : "60s"))
+                .run(context -> {
+                    var unused = context.getBean(LockTemplate.class).call(name, () -> result);
+                    if (!outlives) {
+                        result.complete(null);
+                    }
+                });
+
+        try (BatonClient next = BatonClient.connect(server.connectString())) {
+            assertThat(Mutex.on(next, "/locks/" + name).tryAcquire().isEmpty()).isEqualTo(outlives);
+        }
     }
 
     record Container(Runnable onStop) implements Startable {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
@@ -55,14 +56,18 @@ class BatonLockProviderTest {
             first.lock(task("short", PATIENCE, atLeast)).orElseThrow().unlock();
             await("the end of lockAtLeastFor")
                     .atMost(PATIENCE)
-                    .until(() -> second.lock(task("short", PATIENCE, Duration.ZERO)), Optional::isPresent);
+                    .until(() -> second.lock(task("short", PATIENCE, Duration.ZERO)), Optional::isPresent)
+                    .orElseThrow()
+                    .unlock();
             assertThat(Duration.between(begun, Instant.now())).isGreaterThanOrEqualTo(atLeast);
 
             assertThat(first.lock(task("endless", Duration.ofMillis(300), Duration.ZERO)))
                     .isPresent();
             await("the end of lockAtMostFor")
                     .atMost(PATIENCE)
-                    .until(() -> second.lock(task("endless", PATIENCE, Duration.ZERO)), Optional::isPresent);
+                    .until(() -> second.lock(task("endless", PATIENCE, Duration.ZERO)), Optional::isPresent)
+                    .orElseThrow()
+                    .unlock();
         }
     }
 
@@ -92,8 +97,26 @@ class BatonLockProviderTest {
                                             .isEmpty();
                                 });
 
-                        await("the release").atMost(PATIENCE).until(() -> second.lock(task), Optional::isPresent);
+                        await("the release")
+                                .atMost(PATIENCE)
+                                .until(() -> second.lock(task), Optional::isPresent)
+                                .orElseThrow()
+                                .unlock();
                     });
+        }
+    }
+
+    @Test
+    void aRunningTaskKeepsItsLockWhenTheClientCloses(@TempDir Path dir) {
+        try (TestServer server = TestServer.start(dir);
+                BatonClient there = BatonClient.connect(server.connectString())) {
+            ClientOptions options = ClientOptions.of(server.connectString()).withCloseTimeout(Duration.ofMillis(100));
+            try (BatonClient here = BatonClient.connect(options)) {
+                assertThat(new BatonLockProvider(here, "/shedlock").lock(task("a", PATIENCE, Duration.ZERO)))
+                        .isPresent();
+            }
+            assertThat(new BatonLockProvider(there, "/shedlock").lock(task("a", PATIENCE, Duration.ZERO)))
+                    .isEmpty();
         }
     }
 
@@ -106,15 +129,19 @@ class BatonLockProviderTest {
             Instant begun;
             try (BatonClient here = BatonClient.connect(server.connectString())) {
                 LockProvider first = new BatonLockProvider(here, "/shedlock");
-                assertThat(first.lock(task("daily", Duration.ofDays(1), Duration.ofDays(1))))
-                        .isPresent();
+                first.lock(task("daily", Duration.ofDays(1), Duration.ofDays(1)))
+                        .orElseThrow()
+                        .unlock();
                 begun = Instant.now();
-                assertThat(first.lock(task("deploy", Duration.ofDays(1), atLeast)))
-                        .isPresent();
+                first.lock(task("deploy", Duration.ofDays(1), atLeast))
+                        .orElseThrow()
+                        .unlock();
             }
             await("the end of lockAtLeastFor")
                     .atMost(PATIENCE)
-                    .until(() -> second.lock(task("deploy", PATIENCE, Duration.ZERO)), Optional::isPresent);
+                    .until(() -> second.lock(task("deploy", PATIENCE, Duration.ZERO)), Optional::isPresent)
+                    .orElseThrow()
+                    .unlock();
             assertThat(Duration.between(begun, Instant.now())).isGreaterThanOrEqualTo(atLeast);
             // The session is gone by now, so only the minimum hold time can prevent this run.
             assertThat(second.lock(task("daily", PATIENCE, Duration.ZERO))).isEmpty();
@@ -148,7 +175,9 @@ class BatonLockProviderTest {
 
             await("the end of the extended limit")
                     .atMost(PATIENCE)
-                    .until(() -> second.lock(task("long", PATIENCE, Duration.ZERO)), Optional::isPresent);
+                    .until(() -> second.lock(task("long", PATIENCE, Duration.ZERO)), Optional::isPresent)
+                    .orElseThrow()
+                    .unlock();
 
             assertThat(Duration.between(begun.get(), Instant.now())).isGreaterThanOrEqualTo(limit.multipliedBy(2));
             assertThat(extended.extend(limit, Duration.ZERO))

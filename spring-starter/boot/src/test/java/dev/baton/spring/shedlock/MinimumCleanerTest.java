@@ -72,7 +72,7 @@ class MinimumCleanerTest {
         client.create(root + "/running#minimum", "86400000 by=new".getBytes(StandardCharsets.US_ASCII), withParents);
         BatonLockProvider provider = new BatonLockProvider(client, root);
 
-        assertThat(provider.lock(task("over", Duration.ZERO))).isPresent();
+        provider.lock(task("over", Duration.ZERO)).orElseThrow().unlock();
         assertThat(provider.lock(task("running", Duration.ZERO))).isEmpty();
     }
 

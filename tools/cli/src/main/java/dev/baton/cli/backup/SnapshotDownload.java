@@ -68,8 +68,8 @@ final class SnapshotDownload {
                                 + (status == TOO_MANY_REQUESTS
                                         ? "By default, a server allows one snapshot every five minutes."
                                                 + " Try again later, or"
-                                        : "The server must allow snapshots, and --auth must identify the super user or a"
-                                                + " user to whom the root ACL explicitly grants all permissions."
+                                        : "The server must allow snapshots, and --auth must identify the super user or,"
+                                                + " if the server has protectRoot=true, a user to whom the root ACL explicitly grants all permissions."
                                                 + " Alternatively,")
                                 + " run this command on a member's machine with --data-dir.");
             }

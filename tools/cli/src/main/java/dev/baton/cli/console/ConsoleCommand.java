@@ -13,7 +13,8 @@ import picocli.CommandLine.Option;
         name = "console",
         description = {
             "Serves the web console on this machine.",
-            "It also shows jobs, queues and services, and works with Apache ZooKeeper. Runs until you press Ctrl-C."
+            "It also shows jobs, queues and services, and works with Apache ZooKeeper. Runs until you press Ctrl-C.",
+            "If it has a password or a certificate, it admits only browsers that have opened the address it prints."
         },
         footer = {"", "Example:", "  baton console --connect zk1:2181"})
 public final class ConsoleCommand implements Callable<Integer> {
@@ -38,8 +39,8 @@ public final class ConsoleCommand implements Callable<Integer> {
         // under a chroot.
         baton.refuseChroot("/");
         try (EnsembleAnswers answers = new EnsembleAnswers(baton, name);
-                ConsoleServer server = new ConsoleServer(port, answers)) {
-            baton.printLine("The console is at http://localhost:" + server.port() + "/. Stop it with Ctrl-C.");
+                ConsoleServer server = new ConsoleServer(port, answers, /* needsKey= */ baton.hasCredentials())) {
+            baton.printLine("The console is at " + server.address() + " (stop it with Ctrl-C)");
             String refusal = baton.findRefusal();
             if (refusal != null) {
                 baton.printNote(refusal + " The console keeps retrying.");

@@ -17,10 +17,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -39,6 +41,7 @@ final class ConsoleServer implements AutoCloseable {
     private static final int UNAVAILABLE = 503;
     private static final int BODY_BYTES_MAX = 4 << 20;
     private static final String COMMANDS = "/commands/";
+    private static final String KEY = "key";
 
     /**
      * The maximum number of concurrent requests. A browser opens up to 6 connections, and those of the previous page
@@ -53,17 +56,28 @@ final class ConsoleServer implements AutoCloseable {
     private final ConsoleFiles files = new ConsoleFiles("/commands");
     private final EnsembleAnswers answers;
 
-    /** @param port the port to listen on, or 0 for any free port */
-    ConsoleServer(int port, EnsembleAnswers answers) throws IOException {
+    /**
+     * The secret that each command must include, or null. It is no cookie, because a browser would send that to every
+     * port of localhost, where other users can listen.
+     */
+    private final @Nullable String key;
+
+    /**
+     * @param port the port to listen on, or 0 for any free port
+     * @param needsKey whether to admit only those who know the {@link #address}
+     */
+    ConsoleServer(int port, EnsembleAnswers answers, boolean needsKey) throws IOException {
         this.answers = answers;
+        this.key = needsKey ? UUID.randomUUID().toString().replace("-", "") : null;
         this.http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         http.createContext("/", this::serve);
         http.setExecutor(requests);
         http.start();
     }
 
-    int port() {
-        return http.getAddress().getPort();
+    /** Returns the URL of the start page, including the key. */
+    String address() {
+        return "http://localhost:" + http.getAddress().getPort() + "/" + (key == null ? "" : "?" + KEY + "=" + key);
     }
 
     private void serve(HttpExchange exchange) throws IOException {
@@ -76,7 +90,14 @@ final class ConsoleServer implements AutoCloseable {
         if (foreign != null) {
             send(exchange, FORBIDDEN, Map.of("error", foreign));
         } else if (path.startsWith(COMMANDS)) {
-            execute(exchange, path.substring(COMMANDS.length()));
+            Map<String, String> parameters = parameters(exchange.getRequestURI().getRawQuery());
+            if (admits(parameters.remove(KEY))) {
+                execute(exchange, path.substring(COMMANDS.length()), parameters);
+            } else {
+                String error = "This console acts with the credentials of the user who started it. Open the address"
+                        + " that 'baton console' has printed, including its key, which changes at each start.";
+                send(exchange, FORBIDDEN, Map.of("error", error, "needs_key", true));
+            }
         } else {
             ConsoleFiles.File file = ConsoleFiles.owns(path) ? files.find(path) : null;
             if (file == null) {
@@ -87,11 +108,18 @@ final class ConsoleServer implements AutoCloseable {
         }
     }
 
-    private void execute(HttpExchange exchange, String name) throws IOException {
+    private boolean admits(@Nullable String given) {
+        return key == null
+                || given != null
+                        && MessageDigest.isEqual(
+                                given.getBytes(StandardCharsets.UTF_8), key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void execute(HttpExchange exchange, String name, Map<String, String> parameters) throws IOException {
         Map<String, @Nullable Object> answer = new LinkedHashMap<>();
         int status = OK;
         try {
-            answer.putAll(answer(exchange, name));
+            answer.putAll(answer(exchange, name, parameters));
             answer.put("error", null);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -110,9 +138,9 @@ final class ConsoleServer implements AutoCloseable {
         send(exchange, status, answer);
     }
 
-    private Map<String, ? extends @Nullable Object> answer(HttpExchange exchange, String name)
+    private Map<String, ? extends @Nullable Object> answer(
+            HttpExchange exchange, String name, Map<String, String> parameters)
             throws IOException, InterruptedException, ExecutionException {
-        Map<String, String> parameters = parameters(exchange.getRequestURI().getRawQuery());
         boolean change = exchange.getRequestMethod().equals("POST");
         AuthInfo operator = operator(exchange.getRequestHeaders().getFirst("Authorization"));
         byte[] body = exchange.getRequestBody().readNBytes(BODY_BYTES_MAX + 1);

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Checks whether any client can take over the root znode, whose ACL also guards the admin commands. */
+/** Checks whether any client can take over the root znode. */
 final class RootAclCheck {
     private static final String NAME = "root ACL";
     private static final Duration WAIT = Duration.ofSeconds(5);
@@ -44,9 +44,8 @@ final class RootAclCheck {
         return open
                 ? Finding.warn(
                         NAME,
-                        "Any client can make itself administrator of /. If it can reach an admin port, it"
-                                + " can then download a snapshot of all data, regardless of other ACLs. Define a"
-                                + " super user (see 'baton digest'), then run 'baton setAcl / world:anyone:cdrw'.")
+                        "Any client can change the ACL of /, and so keep others from creating top-level znodes. Define"
+                                + " a super user (see 'baton digest'), then set protectRoot=true.")
                 : Finding.ok(NAME, "Anonymous clients cannot change the ACL of /.");
     }
 }

@@ -101,7 +101,8 @@ public final class LockCommand implements Callable<Integer> {
     /** Returns only when nothing runs that needs the lock. A signal and the early warning both interrupt it. */
     private int runCommand(LockHandle lock, LockContext lease) throws IOException {
         // The name is unique rather than the value, so that the marks of nested locks add up.
-        String mark = "BATON_RUN_" + Long.toHexString(ThreadLocalRandom.current().nextLong());
+        String mark =
+                "BATON_RUN_" + Long.toHexString(ThreadLocalRandom.current().nextLong());
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("BATON_FENCING_TOKEN", Long.toString(lock.fencingToken()));
         builder.environment().put(mark, "1");

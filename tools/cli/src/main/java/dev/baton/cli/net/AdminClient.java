@@ -88,10 +88,10 @@ public record AdminClient(
 
     /**
      * Returns whether credentials would travel no less safely than the operator has chosen. An operator who uses TLS does
-     * not expect them to cross the network in plaintext, except to a URL that says so explicitly.
+     * not expect them to go to an unverified program, even on this machine, except at a URL that says so explicitly.
      */
     public boolean maySendCredentials() {
-        return tls == null || isHttps() || isTyped || address().isLocal();
+        return tls == null || isHttps() || isTyped;
     }
 
     private boolean isHttps() {
@@ -268,9 +268,10 @@ public record AdminClient(
         }
         return maySendCredentials()
                 ? "Check the user and password in --auth or BATON_AUTH."
-                : "Your credentials were not sent, because you use TLS and this URL does not. Run this command on a"
-                        + " member's machine, or enable HTTPS on the admin port and pass --admin https://{host}:"
-                        + address().port() + ". To send them unencrypted, pass --admin " + url + ".";
+                : "Your credentials were not sent, because you use TLS and this URL does not, so any program could be"
+                        + " listening there. If you trust it and the way to it, pass --admin " + url
+                        + " or set BATON_ADMIN. Otherwise enable HTTPS on the admin port, and pass --admin https://{host}:"
+                        + address().port() + ".";
     }
 
     /** Returns the message for a failed connection, with its remedy. */

@@ -154,8 +154,13 @@ class RestartCommandTest {
 
     @Test
     @Tag("extended")
-    void aCommandThatHangsIsAnError() {
-        assertThat(restart(true, "exec sleep 60")).isEqualTo(ExitCode.FAILED);
+    void aCommandThatHangsIsAnError() throws IOException {
+        Path pid = dir.resolve("pid");
+        assertThat(restart(true, "sleep 60 & echo $! >" + pid + "; wait")).isEqualTo(ExitCode.FAILED);
+        assertThat(ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
+                        .flatMap(program -> program.info().command()))
+                .as("the program that the command has started")
+                .isEmpty();
         assertThat(err.toString()).contains("The command for 127.0.0.1:", " did not finish within 2 s. The remaining");
     }
 

@@ -64,10 +64,11 @@ class AdminClientTest {
         "true, http://{host}:8080, 192.0.2.1, false",
         "true, https://{host}:8080, 192.0.2.1, true",
         "true, http://192.0.2.1:8080, 192.0.2.1, true",
-        "true, http://{host}:8080, localhost, true",
+        "true, http://{host}:8080, localhost, false",
+        "true, http://localhost:8080, localhost, true",
         "false, http://{host}:8080, 192.0.2.1, true"
     })
-    void withTlsCredentialsCrossTheNetworkInPlaintextOnlyOnRequest(boolean tls, String url, String host, boolean sent) {
+    void withTlsCredentialsAreSentInPlaintextOnlyOnRequest(boolean tls, String url, String host, boolean sent) {
         BatonCommand baton = baton(Map.of("BATON_TLS", Boolean.toString(tls), "BATON_ADMIN", url));
         AdminClient admin = AdminClient.of(baton, baton.adminUrls(host).get(0), Duration.ofSeconds(30))
                 .withAuth(SUPER)

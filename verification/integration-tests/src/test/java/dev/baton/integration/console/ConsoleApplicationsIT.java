@@ -117,6 +117,22 @@ class ConsoleApplicationsIT {
         }
 
         @Test
+        void withCredentialsTheConsoleAdmitsABrowserThatHasOpenedItsAddress() {
+            Terminal terminal = new Terminal(Map.of("CONNECT", server.connectString(), "AUTH", "digest:a:b"));
+            try (LocalConsole keyed = new LocalConsole(terminal, "shop")) {
+                Browser visitor = browser.at(keyed.url());
+                visitor.open("tree", "Open the address that 'baton console' has printed");
+
+                visitor.run("setTimeout(() => location.assign(arguments[0]))", "/" + keyed.keyQuery() + "#/tree");
+                visitor.awaitText("zookeeper");
+                assertThat(visitor.run("return location.href")).isEqualTo(keyed.url() + "/#/tree");
+
+                visitor.open("tree", "zookeeper"); // a bookmark has no key
+                visitor.run("setTimeout(() => location.assign('about:blank'))");
+            }
+        }
+
+        @Test
         void anOperatorFindsAFailedJobAndRunsItAgain() {
             DistributedScheduler scheduler = DistributedScheduler.on(client, "/scopes/shop/jobs", "orders-1");
             AtomicBoolean broken = new AtomicBoolean();

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.integration.harness.Terminal;
 import dev.baton.testing.harness.Ports;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -11,10 +12,12 @@ import java.time.Duration;
 /** Runs {@code baton console} on a thread. */
 final class LocalConsole implements AutoCloseable {
     private final int port = Ports.free();
+    private final StringWriter output = new StringWriter();
     private final Thread thread;
 
     LocalConsole(Terminal terminal, String name) {
-        thread = new Thread(() -> terminal.run("console", "--port", Integer.toString(port), "--name", name), "console");
+        thread = new Thread(
+                () -> terminal.run(output, "console", "--port", Integer.toString(port), "--name", name), "console");
         thread.start();
         await("the console").atMost(Duration.ofSeconds(60)).ignoreExceptions().until(() -> {
             new Socket(InetAddress.getLoopbackAddress(), port).close();
@@ -24,6 +27,14 @@ final class LocalConsole implements AutoCloseable {
 
     String url() {
         return "http://127.0.0.1:" + port;
+    }
+
+    /** Returns the query of the address that the command prints if it has credentials. */
+    String keyQuery() {
+        await("the address")
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> output.toString().contains("Ctrl-C"));
+        return output.toString().replaceFirst("(?s).*(\\?key=\\w+).*", "$1");
     }
 
     @Override

@@ -32,7 +32,11 @@ public final class Terminal {
 
     /** Runs a command and returns its output. */
     public String run(String... words) {
-        StringWriter text = new StringWriter();
+        return run(new StringWriter(), words);
+    }
+
+    /** Like {@link #run(String...)}, but lets another thread read the output while the command runs. */
+    public String run(StringWriter text, String... words) {
         PrintWriter out = new PrintWriter(text, true);
         exitCode = BatonMain.run(settings, out, out, words);
         // On a busy machine, any step can last long enough to be reported. Deliberate waits start at 0 s, and remain.
