@@ -52,7 +52,17 @@ class HistoryCommandsTest {
     @BeforeEach
     void start() throws IOException {
         backups = Files.createDirectory(dir.resolve("backups"));
+        startServer(/* protectRoot= */ false);
+    }
+
+    private void restartWithProtectRoot() throws IOException {
+        stop();
+        startServer(/* protectRoot= */ true);
+    }
+
+    private void startServer(boolean protectRoot) throws IOException {
         server = BatonServer.start(TestServers.options(dir.resolve("data"))
+                .with(OptionTable.PROTECT_ROOT, protectRoot)
                 .with(OptionTable.SNAP_COUNT, 20)
                 .with(AdminOptions.ENABLED, true)
                 .with(AdminOptions.PORT, 0)
@@ -130,6 +140,7 @@ class HistoryCommandsTest {
                         .status())
                 .isEqualTo(401);
         call(new SetAcl.Request("/", List.of(new Acl(31, AclId.ANYONE), new Acl(1, USER)), -1));
+        restartWithProtectRoot();
         assertThat(texts(history("/a", OPERATOR, elsewhere).get("changes"))).isNotNull();
     }
 
@@ -193,6 +204,7 @@ class HistoryCommandsTest {
         }
 
         call(new SetAcl.Request("/", List.of(new Acl(31, USER), new Acl(31, AclId.ANYONE)), -1));
+        restartWithProtectRoot();
         assertThat(texts(history("/a", OPERATOR).get("changes"))).containsExactly("create");
         assertThat(texts(history("/deleted", OPERATOR).get("changes"))).containsExactly("create", "delete");
         assertThat(statusOf("/a", STRANGER)).isEqualTo(403);

@@ -10,6 +10,7 @@ import dev.baton.server.ChangingEnsemble;
 import dev.baton.server.RawClient;
 import dev.baton.server.TestServers;
 import dev.baton.server.options.AdminOptions;
+import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;
@@ -142,6 +143,10 @@ class SnapshotTransferTest {
         assertThat(get(server, "snapshot?streaming=false").statusCode()).isEqualTo(200);
 
         call(new SetAcl.Request("/", List.of(new Acl(Perms.ALL, new AclId("ip", "127.0.0.1"))), -1));
+        assertThat(restore(server, empty).statusCode()).isEqualTo(403);
+
+        server.close();
+        server = BatonServer.start(options("a", 0).with(OptionTable.PROTECT_ROOT, true));
         assertThat(get(server, "snapshot").statusCode()).isEqualTo(200);
         assertThat(restore(server, empty).statusCode()).isEqualTo(200);
     }

@@ -248,7 +248,7 @@ class AnyMemberTest {
         }
         assertThat(send("GET", follower, "connections?member=3", remote)).contains("401 ");
         assertThat(run("doctor").output())
-                .containsPattern("WARN +root ACL +Any client can make itself administrator")
+                .containsPattern("WARN +root ACL +Any client can change the ACL of")
                 .containsPattern("WARN +sessionSecret +No member has one");
 
         // This runs on the follower, which has therefore applied the change.
