@@ -1,6 +1,8 @@
 package dev.baton.server.net;
 
+import java.util.List;
 import java.util.function.Function;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,28 +19,36 @@ public enum HandshakeProgress {
 
     private static final long STALLED_MILLIS = 2_000;
 
+    /** Keeps the choice cheap when idle sockets have used up a large limit on open files. */
+    private static final int EXAMINED_MAX = 2_000;
+
     /** Returns the progress of a handshake that the server has answered, given how long it has waited for the peer. */
     public static HandshakeProgress afterWaiting(long millis) {
         return millis < STALLED_MILLIS ? ACTIVE : STALLED;
     }
 
     /**
-     * Returns the connection to evict: the oldest silent one, or else the oldest stalled one. Returns null if all are
-     * active, because clients that reconnect together would otherwise keep evicting each other, and none would finish.
+     * Returns the connection to evict: a silent one, or else a stalled one, or null if the new connection must be
+     * refused. Slow clients look the same as idle sockets, and if each newcomer evicted the oldest one, a crowd of them
+     * would never finish. So the older half is spared until it finishes or times out.
      *
      * @param connections the connections, oldest first
      */
     public static <T> @Nullable T leastAdvanced(Iterable<T> connections, Function<T, HandshakeProgress> progressOf) {
-        T stalled = null;
-        for (T connection : connections) {
-            HandshakeProgress progress = progressOf.apply(connection);
-            if (progress == SILENT) {
-                return connection;
-            }
-            if (progress == STALLED && stalled == null) {
-                stalled = connection;
-            }
+        List<T> oldest = StreamSupport.stream(connections.spliterator(), false)
+                .limit(EXAMINED_MAX)
+                .toList();
+        List<T> silent = oldest.stream()
+                .filter(connection -> progressOf.apply(connection) == SILENT)
+                .toList();
+        if (!silent.isEmpty()) {
+            // Only the older half of the silent ones is spared, so idle sockets never cost a handshake its place.
+            return silent.get((silent.size() - 1) / 2);
         }
-        return stalled;
+        return oldest.stream()
+                .skip((oldest.size() + 1) / 2)
+                .filter(connection -> progressOf.apply(connection) == STALLED)
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -214,8 +214,10 @@ public final class AdminHttpServer implements AutoCloseable {
         List<Channel> ofBusiest = group.stream()
                 .filter(channel -> most.equals(counts.get(hostOf(channel))))
                 .toList();
+        // A newcomer may be a health check, so it is never refused. The older half is spared here too.
         Channel evicted = Objects.requireNonNullElse(
-                HandshakeProgress.leastAdvanced(ofBusiest, TlsDetector::progressOf), ofBusiest.get(0));
+                HandshakeProgress.leastAdvanced(ofBusiest, TlsDetector::progressOf),
+                ofBusiest.get(ofBusiest.size() / 2));
         if (refusalLines.tryPass()) {
             LOG.warn("too many HTTP connections, so the busiest host makes room client={}", evicted.remoteAddress());
         }

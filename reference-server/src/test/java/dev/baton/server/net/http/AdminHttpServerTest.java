@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -335,12 +336,40 @@ class AdminHttpServerTest {
                 assertThat(HttpCalls.get(checked, "/health/ready").status()).isEqualTo(OK);
                 assertThat(HttpCalls.get(checked, "/metrics").status()).isEqualTo(OK);
             }
-            idle.get(0).setSoTimeout(5_000);
-            assertThat(idle.get(0).getInputStream().read())
-                    .as("the server closes the oldest one")
+            idle.get(100).setSoTimeout(5_000);
+            assertThat(idle.get(100).getInputStream().read())
+                    .as("the server closes idle connections")
                     .isEqualTo(-1);
         } finally {
             for (Socket socket : idle) {
+                socket.close();
+            }
+        }
+    }
+
+    /** If each newcomer evicted the oldest connection, no client of a slow crowd would get a response. */
+    @Test
+    void theFirstOfASlowCrowdGetsAResponse() {
+        // Retries, because on a slow machine the first connection can time out while the others arrive.
+        await().atMost(Duration.ofSeconds(30))
+                .pollDelay(Duration.ZERO)
+                .ignoreException(SocketException.class)
+                .untilAsserted(() -> assertThat(responseToFirstOfCrowd()).startsWith("HTTP/1.1 200"));
+    }
+
+    private String responseToFirstOfCrowd() throws IOException {
+        List<Socket> crowd = new ArrayList<>();
+        try {
+            while (crowd.size() < 40) {
+                crowd.add(new Socket(InetAddress.getLoopbackAddress(), port));
+            }
+            // This response shows that the server has accepted the earlier connections.
+            assertThat(HttpCalls.get(port, "/health/live").status()).isEqualTo(OK);
+            Socket first = crowd.get(0);
+            first.getOutputStream().write("GET /health/live HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            return new String(first.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        } finally {
+            for (Socket socket : crowd) {
                 socket.close();
             }
         }
@@ -353,8 +382,8 @@ class AdminHttpServerTest {
             do {
                 idle.add(Strangers.connect("127.0.0.9", port));
             } while (idle.size() < 64);
-            idle.get(0).setSoTimeout(30_000);
-            assertThat(idle.get(0).getInputStream().read()).isEqualTo(-1);
+            idle.get(24).setSoTimeout(30_000);
+            assertThat(idle.get(24).getInputStream().read()).isEqualTo(-1);
 
             check.setSoTimeout(30_000);
             check.getOutputStream()

@@ -132,6 +132,18 @@ class AnonymousConnectionsTest extends PeerSuite {
         assertJoins(one, three);
     }
 
+    /** If each newcomer evicted the oldest connection, no member of a slow crowd would join. */
+    @Test
+    void theFirstOfASlowCrowdJoins() throws IOException {
+        TestPeer three = member(3);
+        Socket first = call(quorumPort(3));
+
+        flood(three, quorumPort(3), HOST_OF_MEMBERS, NOTHING);
+
+        first.getOutputStream().write(packet(learner(1)));
+        three.awaitTold(up(1, PeerConnectionType.QUORUM));
+    }
+
     @Test
     void aMemberBehindNatIsKnownByItsSourceAddress() throws IOException {
         String gateway = "127.0.0.8";
