@@ -98,6 +98,8 @@ final class ServerAssembly {
             PortChecks.requireFree(options);
             RecoveredState recovered = recover();
             buildCore(recovered);
+            // Once the ports are open, a crowd of clients may rightly use up the descriptors.
+            requireDescriptors();
             bindPorts();
             startMonitoring();
             announce(recovered);
@@ -167,6 +169,15 @@ final class ServerAssembly {
             driver.audit(OptionMapper.auditLog(options));
         }
         ChartMembership.checkLearned(options, driver, ended::fail);
+    }
+
+    private void requireDescriptors() throws IOException {
+        // The client port, the log file and its successor. A member also has two ports and up to two connections with
+        // each other member.
+        int members = options.ensembleConfig()
+                .map(ensemble -> ensemble.members().size())
+                .orElse(0);
+        eventLoop.descriptors().requireRoomForClient(3 + 2 * members);
     }
 
     /** Binds the ports for other members, starts the state machine, and then lets the clients in. */

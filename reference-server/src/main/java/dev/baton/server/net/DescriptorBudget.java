@@ -1,6 +1,7 @@
 package dev.baton.server.net;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
 import java.util.function.LongSupplier;
@@ -60,6 +61,22 @@ public final class DescriptorBudget {
         return system instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount() - unix.getOpenFileDescriptorCount()
                 : Long.MAX_VALUE;
+    }
+
+    /**
+     * Checks that the open file limit leaves room for a client.
+     *
+     * @param needed the number of descriptors that the server has yet to open before it serves
+     * @throws IOException if every client would be refused
+     */
+    public void requireRoomForClient(int needed) throws IOException {
+        long missing = RESERVED_FROM_CLIENTS + needed + 1 - free.getAsLong();
+        if (missing > 0) {
+            long limit = max() + RESERVED_FROM_CLIENTS;
+            throw new IOException("The open file limit is " + limit + ", so every client would be refused. The server"
+                    + " needs at least " + (limit + missing) + " for one client, and one more for each other client."
+                    + " Raise the limit with ulimit -n, or with LimitNOFILE in a systemd unit.");
+        }
     }
 
     /** Returns the number of descriptors at which clients are refused, or 0 if the platform does not tell. */

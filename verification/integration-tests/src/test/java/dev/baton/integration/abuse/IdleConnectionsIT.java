@@ -1,6 +1,7 @@
 package dev.baton.integration.abuse;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.data.Acl;
@@ -17,6 +18,8 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +34,9 @@ class IdleConnectionsIT {
      * open from its class path.
      */
     private static final int DESCRIPTORS = 300;
+
+    /** Enough for those jars, but not for the descriptors that the server reserves. */
+    private static final int TOO_FEW_DESCRIPTORS = 170;
 
     private static final int CONNECTIONS = 400;
 
@@ -121,6 +127,23 @@ class IdleConnectionsIT {
                 assertRollsItsLog(server, writer);
                 assertThat(server.log()).doesNotContain("cannot accept connections");
             }
+        }
+    }
+
+    @Test
+    void aServerThatCouldAdmitNobodyRefusesToStartAndNamesALimitThatWorks() {
+        Pattern advice = Pattern.compile("open file limit is \\d+.* at least (\\d+).*ulimit -n");
+        int needed;
+        try (ServerUnderTest server = ServerProduct.BATON.server(settings())) {
+            assertThatThrownBy(() -> server.startWithDescriptors(TOO_FEW_DESCRIPTORS))
+                    .hasMessageContaining("died at start");
+            Matcher named = advice.matcher(server.log());
+            assertThat(named.find()).as(server.log()).isTrue();
+            needed = Integer.parseInt(named.group(1));
+        }
+        try (ServerUnderTest server = ServerProduct.BATON.server(settings()).startWithDescriptors(needed);
+                RawConnection writer = RawConnection.session(server)) {
+            assertRollsItsLog(server, writer);
         }
     }
 
