@@ -83,6 +83,17 @@ final class LogFiles implements AutoCloseable {
         }
     }
 
+    /** Returns whether the records in these files exceed a size, and reads no more of them than that. */
+    static boolean exceed(FileOpener opener, List<DataDir.Numbered> files, long bytes) throws IOException {
+        long left = bytes;
+        try (LogFiles log = new LogFiles(opener, files, Zxid.NONE)) {
+            while (left >= 0 && log.nextRecord() != null) {
+                left -= log.recordEnd - log.recordBegin;
+            }
+        }
+        return left < 0;
+    }
+
     /**
      * Returns the next entry, or null at the end of the log.
      *

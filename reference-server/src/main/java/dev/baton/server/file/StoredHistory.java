@@ -89,6 +89,14 @@ public final class StoredHistory {
         return whole;
     }
 
+    /** Returns whether the snapshots and the log exceed a size, without the zeros that are preallocated for the log. */
+    public boolean exceeds(long bytes) throws IOException {
+        long snapshotBytes = dir.snapshotFiles().stream()
+                .mapToLong(file -> file.path().toFile().length())
+                .sum();
+        return LogFiles.exceed(dir.files(), dir.logFiles(), bytes - snapshotBytes);
+    }
+
     /** Verifies a snapshot without loading it, since a member's machine may have no memory for a second tree. */
     public boolean matchesChecksum(Snapshot snapshot) throws IOException {
         return SnapshotReader.matchesChecksum(dir.files(), new DataDir.Numbered(snapshot.file(), snapshot.zxid()));

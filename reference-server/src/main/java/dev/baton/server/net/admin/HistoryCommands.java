@@ -9,8 +9,11 @@ import java.util.concurrent.CompletableFuture;
 
 /** The {@code history} command, which shows the changes to a znode. */
 final class HistoryCommands {
-    /** The maximum size of the snapshot or log directory that unauthenticated users may have the server search. */
+    /** The maximum size of the history that unauthenticated users may have the server search. */
     private static final long PUBLIC_BYTES_MAX = 64 << 20;
+
+    /** The same for its files, including their preallocated zeros, which a search has to read as well. */
+    private static final long PUBLIC_FILE_BYTES_MAX = 8 * PUBLIC_BYTES_MAX;
 
     private HistoryCommands() {}
 
@@ -26,14 +29,22 @@ final class HistoryCommands {
     static CompletableFuture<Past> history(AdminContext context) {
         long bytes =
                 Math.max(context.files().snapshotDirBytes(), context.files().logDirBytes());
-        if (bytes > PUBLIC_BYTES_MAX
-                && (context.request().operator().scheme().isEmpty() || !context.hasRootPermissions(Perms.READ))) {
-            throw AdminException.unauthorized(
-                    "The history files total " + (bytes >> 20) + " MiB. To search more than " + (PUBLIC_BYTES_MAX >> 20)
-                            + " MiB, sign in as a user who may read the root znode. From another machine, the root ACL"
-                            + " must name this user explicitly.");
+        if (bytes <= PUBLIC_BYTES_MAX
+                || !context.request().operator().scheme().isEmpty() && context.hasRootPermissions(Perms.READ)) {
+            return read(context);
         }
-        return read(context);
+        // The size of the files includes preallocated zeros, and only reading the log tells how many.
+        CompletableFuture<Boolean> tooLarge = bytes > PUBLIC_FILE_BYTES_MAX
+                ? CompletableFuture.completedFuture(true)
+                : context.info().storedData().exceeds(context, PUBLIC_BYTES_MAX);
+        return tooLarge.thenCompose(refused -> {
+            if (refused) {
+                throw AdminException.unauthorized("The history takes more than " + (PUBLIC_BYTES_MAX >> 20)
+                        + " MiB. To search it, sign in as a user who may read the root znode. From another machine,"
+                        + " the root ACL must name this user explicitly.");
+            }
+            return read(context);
+        });
     }
 
     /**

@@ -3,6 +3,8 @@ package dev.baton.server.net.admin;
 import dev.baton.server.backup.Backup;
 import dev.baton.server.backup.History;
 import dev.baton.server.backup.ZnodeHistory;
+import dev.baton.server.file.FileOpener;
+import dev.baton.server.file.StoredHistory;
 import dev.baton.server.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,6 +69,13 @@ public final class StoredData {
                 return ZnodeHistory.read(history, path, upTo);
             }
         });
+    }
+
+    /** Finds out whether the history exceeds a size. */
+    CompletableFuture<Boolean> exceeds(AdminContext context, long bytes) {
+        return read(
+                context,
+                () -> StoredHistory.in(dataDir, logDir, FileOpener.REAL).exceeds(bytes));
     }
 
     CompletableFuture<Backups> backups(AdminContext context) {

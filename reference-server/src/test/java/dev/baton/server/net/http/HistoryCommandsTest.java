@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,13 +118,10 @@ class HistoryCommandsTest {
     @Test
     void aSearchOfLongFilesNeedsCredentials() throws IOException {
         create("/a", "1");
-        try (RandomAccessFile sparse = new RandomAccessFile(
-                dir.resolve("data/version-2/snapshot.unfinished").toFile(), "rw")) {
-            sparse.setLength(65 << 20);
-        }
+        extendWithZeros("snapshot.unfinished", 600 << 20);
         HttpCalls.Reply refused = HttpCalls.get(port, "/commands/history?path=/a");
         assertThat(refused.status()).isEqualTo(401);
-        assertThat(refused.json().get("error").asText()).contains("files total 65 MiB", "sign in");
+        assertThat(refused.json().get("error").asText()).contains("more than 64 MiB", "sign in");
         assertThat(texts(history("/a", STRANGER).get("changes"))).containsExactly("create");
         String elsewhere = "X-Forwarded-For: 10.1.2.3";
         assertThat(HttpCalls.get(port, "/commands/history?path=/a", STRANGER, elsewhere)
@@ -131,6 +129,33 @@ class HistoryCommandsTest {
                 .isEqualTo(401);
         call(new SetAcl.Request("/", List.of(new Acl(31, AclId.ANYONE), new Acl(1, USER)), -1));
         assertThat(texts(history("/a", OPERATOR, elsewhere).get("changes"))).isNotNull();
+    }
+
+    /** Apache ZooKeeper and a crash also leave zeros in a finished log file. */
+    @Test
+    void preallocatedZerosDoNotCountAsHistory() throws IOException {
+        create("/a", "1");
+        extendWithZeros("log.1", 65 << 20);
+        assertThat(texts(history("/a").get("changes"))).containsExactly("create");
+    }
+
+    @Test
+    @Tag("extended")
+    void zerosThatClientsHaveWrittenCountAsHistory() throws IOException {
+        create("/a", "1");
+        create("/load", "");
+        for (int i = 0; i < 70; i++) {
+            call(new SetData.Request("/load", new byte[1_000_000], -1));
+        }
+        assertThat(HttpCalls.get(port, "/commands/history?path=/a").status()).isEqualTo(401);
+        assertThat(texts(history("/a", STRANGER).get("changes"))).containsExactly("create");
+    }
+
+    private void extendWithZeros(String name, int length) throws IOException {
+        try (RandomAccessFile sparse =
+                new RandomAccessFile(dir.resolve("data/version-2").resolve(name).toFile(), "rw")) {
+            sparse.setLength(length);
+        }
     }
 
     @Test
