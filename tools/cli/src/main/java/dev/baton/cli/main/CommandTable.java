@@ -178,11 +178,15 @@ final class CommandTable implements Commands {
             command.getErr().flush();
             return ExitCode.USAGE;
         });
-        line.setExecutionExceptionHandler((failure, command, parsed) -> {
-            baton.printNote(Failures.messageOf(failure));
-            return ExitCode.of(failure);
-        });
+        line.setExecutionExceptionHandler((failure, command, parsed) -> report(baton, failure));
         return line;
+    }
+
+    /** Prints why a command has failed, and returns the exit code. */
+    private static int report(BatonCommand baton, Throwable failure) {
+        Throwable reason = Failures.reasonOf(failure);
+        baton.printNote(Failures.messageOf(reason));
+        return ExitCode.of(reason);
     }
 
     /** Rewords picocli's messages that speak of argument indexes and Java types. */
@@ -264,6 +268,9 @@ final class CommandTable implements Commands {
         try {
             String[] translated = withHelpOption(withOptions(words));
             return parser(baton, translated).execute(translated);
+        } catch (OutOfMemoryError e) {
+            // Picocli passes only exceptions to the handler.
+            return report(baton, e);
         } finally {
             baton.endProgress();
         }

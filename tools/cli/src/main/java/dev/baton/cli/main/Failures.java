@@ -18,11 +18,26 @@ import java.nio.file.NoSuchFileException;
 final class Failures {
     private Failures() {}
 
+    /** Returns the lack of memory that has caused a failure, or else the failure itself. */
+    static Throwable reasonOf(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof OutOfMemoryError) {
+                return cause;
+            }
+        }
+        return failure;
+    }
+
     /**
      * Returns the error message for an exception. Common errors use the same wording as ZooKeeper's shell, because
      * scripts look for it.
      */
-    static String messageOf(Exception failure) {
+    static String messageOf(Throwable failure) {
+        if (failure instanceof OutOfMemoryError) {
+            return "Out of memory with a heap of " + (Runtime.getRuntime().maxMemory() >> 20) + " MiB: "
+                    + failure.getMessage() + ". Set a larger -Xmx in BATON_JAVA_OPTS. A command that loads all znodes"
+                    + " needs as much heap as the server.";
+        }
         String path = failure instanceof BatonException refused ? refused.path() : null;
         if (path == null) {
             // Only a reconfiguration request has no path, so report the configuration znode.

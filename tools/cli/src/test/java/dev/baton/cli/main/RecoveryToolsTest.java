@@ -37,6 +37,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +89,30 @@ class RecoveryToolsTest {
         client = BatonClient.connect(server.connectString());
         cleanup.push(server::close);
         cleanup.push(client::close);
+    }
+
+    @Test
+    @Tag("extended")
+    void aHeapThatIsTooSmallForTheZnodesNamesTheRemedy() throws IOException, InterruptedException {
+        for (int i = 0; i < 60; i++) {
+            client.create("/" + i, new byte[1_000_000]);
+        }
+        run(0, "backup save --data-dir DIR/data DIR/backup.zip");
+        for (String line : List.of("restore backup.zip --to restored", "backup verify backup.zip")) {
+            String java =
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString();
+            List<String> command = new ArrayList<>(
+                    List.of(java, "-Xmx40m", "-cp", System.getProperty("java.class.path"), BatonMain.class.getName()));
+            command.addAll(List.of(line.split(" ")));
+            Process process = new ProcessBuilder(command)
+                    .directory(dir.toFile())
+                    .redirectErrorStream(true)
+                    .start();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+            assertThat(output).as(line).contains("BATON_JAVA_OPTS").doesNotContain("\tat ");
+            assertThat(process.waitFor()).isEqualTo(ExitCode.FAILED);
+        }
     }
 
     /** Runs a command line in which DIR is a placeholder for the test directory, and returns its standard output. */
