@@ -4,6 +4,7 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.utility.DockerImageName;
 import org.testcontainers.utility.ImageNameSubstitutor;
@@ -14,6 +15,9 @@ final class DockerEngine {
     private static final DockerImageName TINY_IMAGE = DockerImageName.parse("alpine:3.17");
 
     private static final Pattern IMAGE = Pattern.compile("imageName=([^,)]+)");
+
+    /** The supported versions of Testcontainers that use version 1.32 of the engine's API. */
+    private static final Pattern REFUSED_BY_DOCKER_29 = Pattern.compile("1\\.20\\.\\d+|1\\.21\\.[0-3]|2\\.0\\.[01]");
 
     /**
      * The reason why containers cannot start, if any. Computed only once, because Testcontainers spends minutes trying
@@ -44,7 +48,7 @@ final class DockerEngine {
         try {
             factory.getTransportConfig();
         } catch (IllegalStateException e) {
-            return Optional.of("there is no Docker engine");
+            return Optional.of(describeNoEngine(DockerClientFactory.TESTCONTAINERS_VERSION));
         }
         try {
             factory.client();
@@ -52,6 +56,20 @@ final class DockerEngine {
         } catch (RuntimeException e) {
             return Optional.of(describe(e));
         }
+    }
+
+    /**
+     * Explains why a version of Testcontainers has found no engine. Its exception is the same whether there is none or
+     * the engine has refused it.
+     *
+     * @param version the version, or null if Testcontainers has been repackaged
+     */
+    static String describeNoEngine(@Nullable String version) {
+        return version != null && REFUSED_BY_DOCKER_29.matcher(version).matches()
+                ? "Testcontainers " + version
+                        + " has found no Docker engine that it can use. Docker 29 and later refuse"
+                        + " its API version as too old: upgrade to Testcontainers 1.21.4, or to 2.0.2 or later"
+                : "Testcontainers has found no Docker engine that it can use; its log says what it has tried";
     }
 
     /** Describes a failure, naming the image that Testcontainers could not pull and a workaround. */
