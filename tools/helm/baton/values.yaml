@@ -92,8 +92,12 @@ service:
 
 # Only the members can reach the quorum and election ports. Each list below contains NetworkPolicy peers.
 networkPolicy:
+  # Without the policy, everyone can reach all ports, so restrict them in another way.
   enabled: true
-  # Who may connect to the client port. Empty means everyone.
+  # Required: who may connect to the client port.
+  #   One namespace:           [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: shop}}}]
+  #   Everyone in the cluster: [{namespaceSelector: {}}]
+  #   Clients outside of it:   [{ipBlock: {cidr: 192.0.2.0/24}}]
   clientsFrom: []
   # Who may read metrics and health checks. Empty means everyone.
   metricsFrom: []
@@ -113,6 +117,7 @@ affinity: {}
 topologySpreadConstraints: []
 
 # How long a restarted member must be ready before a rollout continues. Clients and DNS caches catch up meanwhile.
+# Before Kubernetes 1.34, each member keeps running for this long after its pod is deleted instead, also in a drain.
 minReadySeconds: 10
 # How long a member may take to load its data.
 startupTimeoutSeconds: 600

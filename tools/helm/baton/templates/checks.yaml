@@ -71,6 +71,15 @@
   {{- end }}
 {{- end }}
 
+{{- if and .Values.networkPolicy.enabled (not .Values.networkPolicy.clientsFrom) }}
+  {{- fail `networkPolicy.clientsFrom is empty. Clients need no credentials by default, so say who may connect.
+For the pods of one namespace, here "shop":
+  --set-json 'networkPolicy.clientsFrom=[{"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "shop"}}}]'
+For everyone in the cluster:
+  --set-json 'networkPolicy.clientsFrom=[{"namespaceSelector": {}}]'
+For clients outside the cluster, add their addresses, such as {"ipBlock": {"cidr": "192.0.2.0/24"}}.` }}
+{{- end }}
+
 {{- /* lookup finds nothing under `helm template` and Argo CD. Each pod therefore repeats this check when it starts. */}}
 {{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "baton.name" .) }}
 {{- $to := int .Values.members }}

@@ -17,9 +17,7 @@ spec:
         - podSelector:
             matchLabels: {{- include "baton.releaseLabels" . | nindent 14 }}
     - ports: [{port: 2181}]
-      {{- with .Values.networkPolicy.clientsFrom }}
-      from: {{- toYaml . | nindent 8 }}
-      {{- end }}
+      from: {{- toYaml .Values.networkPolicy.clientsFrom | nindent 8 }}
     - ports: [{port: 7000}]
       {{- with .Values.networkPolicy.metricsFrom }}
       from: {{- toYaml . | nindent 8 }}

@@ -1,3 +1,6 @@
+{{- /* Before 1.34, Kubernetes ignores minReadySeconds under the Parallel policy, so the next member waits before it stops. */}}
+{{- $needsPause := and (semverCompare "<1.34.0-0" .Capabilities.KubeVersion.Version) (not .Values.maintenance) }}
+{{- $pause := ternary (int .Values.minReadySeconds) 0 $needsPause -}}
 # Separate from the pod template, so that removing retired pods does not restart the members.
 apiVersion: v1
 kind: ConfigMap
@@ -26,7 +29,8 @@ spec:
     metadata: {{- include "baton.podMetadata" (list . "server" "baton" dict dict) | nindent 6 }}
     spec:
       {{- include "baton.podSettings" . | nindent 6 }}
-      terminationGracePeriodSeconds: 30
+      # The server has 30 seconds to shut down, after any preStop hook.
+      terminationGracePeriodSeconds: {{ add 30 $pause }}
       affinity:
         {{- with omit .Values.affinity "podAntiAffinity" }}
         {{- toYaml . | nindent 8 }}
@@ -95,6 +99,11 @@ spec:
               value: {{ prepend .Values.jvmOptions (printf "-XX:MaxRAMPercentage=%d" (int .Values.heapPercent)) | join " " | quote }}
             - name: BATON_CONNECT
               value: {{ include "baton.connectString" . }}
+            {{- if .Values.tls.enabled }}
+            # With TLS, the command line sends its password over plain HTTP only to a URL without {host}.
+            # This pod's server relays the commands for other members.
+            - {name: BATON_ADMIN, value: "http://localhost:8080,http://{host}:8080"}
+            {{- end }}
             {{- include "baton.cliEnv" . | nindent 12 }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
@@ -122,6 +131,12 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 3
+          {{- end }}
+          {{- if $pause }}
+          # The member keeps voting and serving its clients during this pause.
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, {{ $pause | quote }}]}
           {{- end }}
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:

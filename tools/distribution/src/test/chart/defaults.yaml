@@ -1,1 +1,3 @@
-{}
+# The only value that has no default.
+networkPolicy:
+  clientsFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: shop}}}]

@@ -43,6 +43,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -144,14 +145,19 @@ class ChartIT {
         assertThat((Object) YAML.treeToValue(manifest, schema)).isNotNull();
     }
 
-    /** Loads the rendered zoo.cfg as the server does, where an unknown option is an error. */
-    private LoadedConfig configOf(List<JsonNode> manifests) throws IOException {
-        String text = "";
-        for (JsonNode variable : find(manifests, "StatefulSet", "baton").at("/spec/template/spec/containers/0/env")) {
-            if (variable.path("name").asText().equals("CHART_CONFIG")) {
-                text = variable.path("value").asText();
+    /** Returns an environment variable of the main container, or an empty string. */
+    private static String variableOf(JsonNode manifest, String name) {
+        for (JsonNode variable : manifest.findValue("containers").at("/0/env")) {
+            if (variable.path("name").asText().equals(name)) {
+                return variable.path("value").asText();
             }
         }
+        return "";
+    }
+
+    /** Loads the rendered zoo.cfg as the server does, where an unknown option is an error. */
+    private LoadedConfig configOf(List<JsonNode> manifests) throws IOException {
+        String text = variableOf(find(manifests, "StatefulSet", "baton"), "CHART_CONFIG");
         Files.writeString(dir.resolve("superPassword"), "secret");
         Files.writeString(dir.resolve("sessionSecret"), "0123456789abcdef");
         Path file = Files.writeString(
@@ -175,15 +181,52 @@ class ChartIT {
                 .isEqualTo(values.equals("everything") ? 4_000_000 : OptionTable.FRAME_BYTES_MAX.defaultValue());
     }
 
-    /** The command line would withhold the password otherwise. A member's pod uses its own port at localhost. */
+    /** The command line would withhold the password otherwise. */
     @Test
-    void withTlsTheBackupUsesHttps() throws IOException {
-        assertThat(find(render(CHART, "everything"), "CronJob", "baton-backup")
-                        .findValue("containers")
-                        .at("/0/env"))
-                .filteredOn(variable -> variable.path("name").asText().equals("BATON_ADMIN"))
-                .extracting(variable -> variable.path("value").asText())
-                .containsExactly("https://{host}:8080");
+    void withTlsTheBackupUsesHttpsAndAMemberNamesItsOwnAdminPort() throws IOException {
+        List<JsonNode> manifests = render(CHART, "everything");
+        assertThat(variableOf(find(manifests, "CronJob", "baton-backup"), "BATON_ADMIN"))
+                .isEqualTo("https://{host}:8080");
+        assertThat(variableOf(find(manifests, "StatefulSet", "baton"), "BATON_ADMIN")
+                        .split(","))
+                .contains("http://localhost:8080");
+    }
+
+    @Test
+    void withoutClientsTheChartIsRefusedAndShowsValuesThatWork() throws IOException {
+        List<String> examples = Pattern.compile("--set-json '(.*)'")
+                .matcher(Programs.run("helm", "template", CHART).failure())
+                .results()
+                .map(example -> example.group(1))
+                .toList();
+        assertThat(examples).hasSize(2);
+        for (String example : examples) {
+            String manifests = Programs.run("helm", "template", "baton", CHART, "--set-json", example)
+                    .success();
+            validate(find(parse(manifests), "NetworkPolicy", "baton"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1.27.0,          minReadySeconds=10, 10",
+        "v1.33.4-eks-1ab, minReadySeconds=90, 90",
+        "1.33.4,          minReadySeconds=0,  0",
+        "1.33.4,          maintenance=true,   0",
+        "v1.34.0-gke.1,   minReadySeconds=10, 0"
+    })
+    void aMemberWaitsBeforeItStopsIfKubernetesDoesNotPause(String version, String value, int seconds)
+            throws IOException {
+        String manifests = template(CHART, "defaults", "--kube-version", version, "--set", value)
+                .success();
+        JsonNode set = find(parse(manifests), "StatefulSet", "baton");
+        validate(set);
+        JsonNode pod = set.at("/spec/template/spec");
+        assertThat(pod.at("/containers/0/lifecycle/preStop/exec/command/1").asInt())
+                .isEqualTo(seconds);
+        assertThat(pod.path("terminationGracePeriodSeconds").asInt() - seconds)
+                .as("the time that is left for the shutdown")
+                .isEqualTo(30);
     }
 
     @Test
@@ -203,7 +246,7 @@ class ChartIT {
                 openToAll.addAll(rule.findValuesAsText("port"));
             }
         }
-        assertThat(openToAll).containsExactly("2181", "7000");
+        assertThat(openToAll).containsExactly("7000");
 
         // Prove that the validation can fail.
         JsonNode set = find(manifests, "StatefulSet", "baton");
@@ -247,7 +290,13 @@ class ChartIT {
                 .allMatch(name -> name.matches("(backup|monitoring\\.\\w+)\\.(?!enabled|claimName)\\w+"));
         assertThat(schemas.keySet().stream().filter(name -> !effective.contains(name)))
                 .as("refused both times, because they need a second change or a parent chart")
-                .containsExactly("backup.enabled", "console.enabled", "enabled", "tls.enabled", "tls.existingSecret");
+                .containsExactly(
+                        "backup.enabled",
+                        "console.enabled",
+                        "enabled",
+                        "networkPolicy.enabled",
+                        "tls.enabled",
+                        "tls.existingSecret");
     }
 
     private static void collectValues(String prefix, JsonNode schema, Map<String, JsonNode> values) {
@@ -368,7 +417,7 @@ class ChartIT {
         Files.writeString(dir.resolve("Chart.yaml"), "{apiVersion: v2, name: parent, version: 1.0.0}");
         Files.writeString(dir.resolve("values.yaml"), """
                 global: {imageRegistry: mirror.example, imagePullSecrets: null, storageClass: ssd, postgresql: {port: 1}}
-                baton: {enabled: true}
+                baton: {enabled: true, networkPolicy: {clientsFrom: [{podSelector: {}}]}}
                 """);
         JsonNode set = find(render(dir.toString(), "defaults"), "StatefulSet", "baton");
         assertThat(set.findValue("image").asText()).startsWith("mirror.example/baton:");

@@ -59,8 +59,9 @@ class KubernetesIT {
     private static final String ROLLOUT = "kubectl rollout status statefulset/baton --timeout 8m";
     private static final String UPGRADE = "helm upgrade baton $CHART --reuse-values ";
 
-    /** The install command. It overrides only the image and two settings that shorten the test. */
+    /** The install command. It sets only the image, the clients and two settings that shorten the test. */
     private static final String INSTALL = "helm install baton $CHART --set image.tag=" + IMAGE_TAG
+            + " --set 'networkPolicy.clientsFrom[0].ipBlock.cidr=10.0.0.0/8'"
             + " --set minReadySeconds=1 --set jvmOptions={-XX:TieredStopAtLevel=1} ";
 
     @TempDir
