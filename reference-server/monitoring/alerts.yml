@@ -99,6 +99,13 @@ groups:
         annotations:
           summary: This member refuses clients that have seen newer data than it has. Its log names them.
           runbook_url: docs/runbook/limits.md#clients-are-ahead
+      - alert: ClientsUnauthenticated
+        expr: baton_condition{condition="clients-unauthenticated"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: This member refuses clients that lack the required authentication. Its log names them.
+          runbook_url: docs/runbook/limits.md#clients-are-not-authenticated
       - alert: LinkFailing
         expr: baton_condition{condition="link-failing"} == 1
         for: 2m

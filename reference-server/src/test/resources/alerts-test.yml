@@ -148,6 +148,13 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 11m, exp_samples: []}
       - {expr: *firing, eval_time: 14m, exp_samples: [{labels: '{alertname="ClientsAhead"}', value: 1}]}
+  - name: clients keep failing to authenticate, but a single refusal is no alert
+    interval: 1m
+    input_series:
+      - {series: 'baton_condition{job="zk",instance="1",condition="clients-unauthenticated"}', values: 0x4 1 0x4 1x10}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 6m, exp_samples: []}
+      - {expr: *firing, eval_time: 14m, exp_samples: [{labels: '{alertname="ClientsUnauthenticated"}', value: 1}]}
   - name: only a limit that refuses all clients is critical
     interval: 1m
     input_series:

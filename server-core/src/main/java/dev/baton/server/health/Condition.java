@@ -41,6 +41,9 @@ public enum Condition {
     /** The member cannot use its changed TLS files, and has the previous ones only until it restarts. */
     CERTIFICATE_REJECTED,
 
+    /** Within the last minute, the member has refused a client that lacked the authentication that it requires. */
+    CLIENTS_UNAUTHENTICATED,
+
     // Two conditions for each Limit, in the order of the limits.
     ZNODE_MEMORY_AT_LIMIT,
     ZNODE_MEMORY_NEAR_LIMIT,

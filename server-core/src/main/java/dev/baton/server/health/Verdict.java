@@ -226,6 +226,13 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
         add(
                 findings,
                 members,
+                Condition.CLIENTS_UNAUTHENTICATED,
+                Level.WARNING,
+                "Clients are refused on %s, because they have not authenticated.",
+                "Give the clients that the member's log names credentials, or correct enforce.auth.schemes.");
+        add(
+                findings,
+                members,
                 Condition.DISK_LOW,
                 Level.WARNING,
                 "Disk space is low on %s.",

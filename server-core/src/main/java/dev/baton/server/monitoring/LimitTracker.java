@@ -49,6 +49,8 @@ public final class LimitTracker {
     private long aheadSinceNanos;
     private long aheadUntilNanos = Long.MIN_VALUE;
 
+    private long unauthenticatedUntilNanos = Long.MIN_VALUE;
+
     public LimitTracker(MonitoredServer server, long treeBytesMax, long sessionsMax) {
         this.server = server;
         this.treeBytesMax = treeBytesMax;
@@ -84,9 +86,15 @@ public final class LimitTracker {
         }
     }
 
+    /** Records that a client was refused because it lacks the authentication that this member requires. */
+    public void refusedUnauthenticated() {
+        unauthenticatedUntilNanos = server.nowNanos() + REFUSAL_NANOS;
+    }
+
     /** Forgets the recent refusals when an operator resets the statistics. The totals stay. */
     void resetRefusals() {
         entries.forEach(entry -> entry.refusingUntilNanos = Long.MIN_VALUE);
+        unauthenticatedUntilNanos = Long.MIN_VALUE;
     }
 
     /** Measures the limits whose use is always at hand. The others are measured with each sample. */
@@ -107,6 +115,9 @@ public final class LimitTracker {
     void addConditionsTo(Set<Condition> conditions) {
         if (server.nowNanos() < aheadUntilNanos && aheadZxid > server.appliedZxid()) {
             conditions.add(Condition.CLIENTS_AHEAD);
+        }
+        if (server.nowNanos() < unauthenticatedUntilNanos) {
+            conditions.add(Condition.CLIENTS_UNAUTHENTICATED);
         }
         refresh();
         for (Entry entry : entries) {

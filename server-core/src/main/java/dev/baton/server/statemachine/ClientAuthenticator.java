@@ -62,6 +62,9 @@ final class ClientAuthenticator {
     private void answerAuth(ClientConnection connection, int xid, String scheme, @Nullable Identities more) {
         if (more == null) {
             failed(connection, scheme, null);
+            if (policy.requiredSchemes().contains(scheme)) {
+                context.usage.refusedUnauthenticated();
+            }
             refuse(connection, xid, ErrorCode.AUTH_FAILED, OpCode.AUTH, CloseReason.AUTH_FAILED);
         } else {
             connection.identities = more;
@@ -81,6 +84,7 @@ final class ClientAuthenticator {
         }
         failed(connection, SASL, step.user());
         if (policy.isSaslRequired()) {
+            context.usage.refusedUnauthenticated();
             replies.sasl(connection, xid, ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH, null);
             context.connections.closeAfterFlush(connection, CloseReason.AUTH_REQUIRED);
         } else if (policy.sasl().failureAllowed()) {
@@ -105,6 +109,11 @@ final class ClientAuthenticator {
                 connection,
                 String.join(",", policy.requiredSchemes().stream().sorted().toList()),
                 null);
+        // "baton status" and "baton doctor" probe with these requests, often without credentials, and must not cause
+        // the condition that they report.
+        if (op != OpCode.SYNC && op != OpCode.GET_ACL && op != OpCode.CLOSE_SESSION) {
+            context.usage.refusedUnauthenticated();
+        }
         refuse(connection, xid, ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH, op, CloseReason.AUTH_REQUIRED);
         return false;
     }

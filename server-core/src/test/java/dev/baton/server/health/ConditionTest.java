@@ -18,6 +18,7 @@ class ConditionTest {
     @Test
     void theNumbersAreThoseOfTheQuorumProtocol() {
         assertThat(Condition.CERTIFICATE_REJECTED.number()).isEqualTo(9);
+        assertThat(Condition.CLIENTS_UNAUTHENTICATED.number()).isEqualTo(10);
         assertThat(Condition.ZNODE_MEMORY_AT_LIMIT.number()).isEqualTo(16);
         assertThat(Condition.QUOTA_NEAR_LIMIT.number()).isEqualTo(37);
     }

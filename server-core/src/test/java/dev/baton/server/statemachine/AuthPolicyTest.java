@@ -12,6 +12,7 @@ import dev.baton.server.auth.AuthPolicy.SaslPolicy;
 import dev.baton.server.auth.AuthPolicy.Schemes;
 import dev.baton.server.auth.ProviderAnswer;
 import dev.baton.server.auth.SaslStep;
+import dev.baton.server.health.Condition;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;
@@ -57,6 +58,30 @@ class AuthPolicyTest {
         TestClient known = server.connect();
         known.auth("user:pass");
         assertThat(known.errorOf(EXISTS)).isEqualTo(ErrorCode.OK);
+    }
+
+    /** An operator with credentials must see it too, so an admitted client does not clear the condition. */
+    @Test
+    void aRefusedClientIsAConditionForAMinute() {
+        TestServer server = server(TestServer.auth(Schemes.DEFAULTS, SaslPolicy.DEFAULTS, Set.of("digest")));
+        server.connect().errorOf(EXISTS);
+        TestClient operator = server.connect();
+        operator.auth("user:pass");
+        assertThat(operator.errorOf(EXISTS)).isEqualTo(ErrorCode.OK);
+        assertThat(server.server.view().conditions()).containsExactly(Condition.CLIENTS_UNAUTHENTICATED);
+
+        server.advanceMillis(60_000);
+        server.connect();
+        assertThat(server.server.view().conditions()).isEmpty();
+    }
+
+    @Test
+    void aFailedLoginIsAConditionOnlyIfItIsRequired() {
+        for (Set<String> required : List.of(Set.of("sasl"), Set.<String>of())) {
+            TestServer server = server(TestServer.auth(Schemes.DEFAULTS, SaslPolicy.DEFAULTS, required));
+            server.connect().prove(SaslStep.failed("bob"));
+            assertThat(server.server.view().conditions()).hasSameSizeAs(required);
+        }
     }
 
     @ParameterizedTest

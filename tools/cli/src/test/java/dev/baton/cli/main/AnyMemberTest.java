@@ -431,6 +431,22 @@ class AnyMemberTest {
         assertThat(run("status").output()).contains("tolerates no failure");
     }
 
+    @Test
+    @Tag("extended")
+    void statusReportsUnauthenticatedClientsButNotItsOwnProbes() throws IOException {
+        start(Place.MEMBER, "enforce.auth.enabled=true\nenforce.auth.schemes=digest\n");
+        run("doctor");
+        run("status");
+        assertThat(run("status").output()).contains("Healthy");
+
+        run("ls / --timeout 2");
+
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(run("status").output())
+                        .contains("have not authenticated", "enforce.auth.schemes")
+                        .doesNotContain("Healthy"));
+    }
+
     /** While a static ensemble grows, the new servers list five voters, but the leader still counts three. */
     @Test
     @Tag("extended")
