@@ -289,7 +289,7 @@ public final class RestartCommand implements Callable<Integer> {
                         : "has an expired certificate, and a restart would close the connections that still"
                                 + " work. Overwrite the file, which needs no restart." + IF_UNNEEDED;
             // These do not keep a member from coming back, and new settings may be the remedy.
-            case NO_CLIENTS, CLIENTS_AHEAD, DISK_LOW, DISK_SLOW, CERTIFICATE_EXPIRING -> null;
+            case NO_CLIENTS, CLIENTS_AHEAD, CLIENTS_UNAUTHENTICATED, DISK_LOW, DISK_SLOW, CERTIFICATE_EXPIRING -> null;
             // It takes a restart to raise a limit or the heap.
             case ZNODE_MEMORY_AT_LIMIT,
                     ZNODE_MEMORY_NEAR_LIMIT,
