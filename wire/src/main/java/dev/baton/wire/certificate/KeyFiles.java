@@ -236,15 +236,26 @@ public final class KeyFiles {
         if (passwordFile == null) {
             return password;
         }
+        String name = "the password file " + passwordFile;
         try {
-            return Files.readString(passwordFile).replaceFirst("[\\r\\n]+$", "").toCharArray();
+            String text = new String(Files.readAllBytes(passwordFile), StandardCharsets.UTF_8);
+            if (text.contains("\uFFFD") || text.contains("\0")) {
+                throw new KeyFileException(name + " is not UTF-8 text. It may be UTF-16 or Latin-1. Save it as UTF-8");
+            }
+            // Editors add a byte order mark and a line break, which are not part of the password.
+            return text.replaceAll("^\uFEFF|[\\r\\n]+$", "").toCharArray();
         } catch (IOException e) {
-            throw new KeyFileException("the password file " + passwordFile + " cannot be read: " + e, e);
+            throw new KeyFileException(name + " cannot be read: " + e, e);
         }
     }
 
-    private static String text(Path path) throws IOException {
-        return Files.readString(path, StandardCharsets.ISO_8859_1);
+    /** Reads a PEM file. Its blocks are ASCII, and the text around them may have any encoding. */
+    private static String text(Path path) throws IOException, KeyFileException {
+        String text = Files.readString(path, StandardCharsets.ISO_8859_1);
+        if (text.contains("-\0-\0-\0")) {
+            throw new KeyFileException("contains UTF-16 text, as PowerShell writes it. Save the whole file as UTF-8");
+        }
+        return text;
     }
 
     private static KeyStore emptyStore() throws IOException, GeneralSecurityException {

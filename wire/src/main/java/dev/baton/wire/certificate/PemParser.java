@@ -36,20 +36,34 @@ public final class PemParser {
 
     private PemParser() {}
 
-    /** Returns the DER encoding of each certificate in order of appearance, or an empty list if there is none. */
-    public static List<byte[]> certificates(String text) {
+    /**
+     * Returns the DER encoding of each certificate in order of appearance, or an empty list if there is none.
+     *
+     * @throws KeyFileException if one is incomplete
+     */
+    public static List<byte[]> certificates(String text) throws KeyFileException {
         return blocks(text, "CERTIFICATE");
     }
 
     /**
      * Returns the DER encoding of each certificate revocation list in order of appearance, or an empty list if there is
      * none.
+     *
+     * @throws KeyFileException if one is incomplete
      */
-    public static List<byte[]> revocationLists(String text) {
+    public static List<byte[]> revocationLists(String text) throws KeyFileException {
         return blocks(text, "X509 CRL");
     }
 
-    private static List<byte[]> blocks(String text, String labelEnd) {
+    private static List<byte[]> blocks(String text, String labelEnd) throws KeyFileException {
+        // A BEGIN or END line outside the intact blocks belongs to a damaged one, unless it is commented out.
+        String rest = BLOCK.matcher(text).replaceAll(intact -> intact.group().replaceAll(".", ""));
+        Matcher stray = Pattern.compile("(?m)^[^#\\r\\n]*(BEGIN|END) (TRUSTED |X509 )?" + labelEnd + "[^\\w\\s]")
+                .matcher(rest);
+        if (stray.find()) {
+            throw new KeyFileException("has a " + labelEnd + " block that is cut off or damaged, at line "
+                    + rest.substring(0, stray.end()).lines().count() + ". Replace or remove that block");
+        }
         List<byte[]> found = new ArrayList<>();
         Matcher block = BLOCK.matcher(text);
         while (block.find()) {

@@ -72,6 +72,35 @@ class KeyFilesTest {
                 .hasMessageContaining("ca.crt cannot be read");
     }
 
+    /** Each argument matches the part of the second certificate that gets lost. */
+    @ParameterizedTest
+    @ValueSource(strings = {"-----END.*", "-----BEGIN.*", "(?s)(?<=\\n.{20}).*", "^-", "-$"})
+    void aDamagedCertificateIsNotSkipped(String lost) throws IOException {
+        String first = Files.readString(SAMPLES.resolve("ec.crt"));
+        Path file = Files.writeString(
+                dir.resolve("ca.crt"),
+                first + "\n" + Files.readString(SAMPLES.resolve("rsa.crt")).replaceFirst(lost, "") + "\n" + first);
+        assertThatThrownBy(() -> KeyFiles.of(file, null, null).trusted())
+                .hasMessageContainingAll("ca.crt", "damaged", "line");
+    }
+
+    @Test
+    void aDamagedRevocationListIsNotSkipped() throws IOException {
+        Path file = Files.writeString(dir.resolve("ca.crt"), "\n-----BEGIN X509 CRL-----\nAAAA");
+        assertThatThrownBy(() -> KeyFiles.of(file, null, null).revocationLists())
+                .hasMessageContainingAll("ca.crt", "damaged", "line 2");
+    }
+
+    @Test
+    void textBetweenCertificatesIsIgnored() throws IOException, GeneralSecurityException {
+        String rsa = Files.readString(SAMPLES.resolve("rsa.crt"));
+        Path file = Files.writeString(
+                dir.resolve("ca.crt"),
+                "Bag Attributes\n    friendlyName: René\n" + Files.readString(SAMPLES.resolve("ec.crt"))
+                        + rsa.replaceAll("(?m)^", "# ") + Files.readString(SAMPLES.resolve("ec-encrypted.key")) + rsa);
+        assertThat(KeyFiles.of(file, null, null).trusted().size()).isEqualTo(2);
+    }
+
     @Test
     void followsTheUpdatesOfASecretVolume() throws IOException, GeneralSecurityException {
         KeyFiles files = KeyFiles.of(

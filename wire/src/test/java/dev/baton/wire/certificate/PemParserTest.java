@@ -115,7 +115,7 @@ class PemParserTest {
     }
 
     @Test
-    void certificatesComeInTheirOrder() {
+    void certificatesComeInTheirOrder() throws KeyFileException {
         String text = block("CERTIFICATE", new byte[] {1})
                 + block("PRIVATE KEY", new byte[] {2})
                 + block("TRUSTED CERTIFICATE", new byte[] {3});
