@@ -44,6 +44,9 @@ final class DocumentProperties {
      */
     private static final Pattern INDEX_OR_END = Pattern.compile("\\[\\d+]|$");
 
+    private static final Reading NOT_UTF_8 = new Reading.Rejected(
+            "the document is not UTF-8, but perhaps UTF-16 or Latin-1", "Convert the data of the znode to UTF-8.");
+
     private DocumentProperties() {}
 
     /** Merges the parts of a document that apply to the application's profiles. Later parts take precedence. */
@@ -53,9 +56,13 @@ final class DocumentProperties {
             text = StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(ByteBuffer.wrap(data))
-                    .toString();
+                    .toString()
+                    .replaceFirst("^\uFEFF", ""); // a byte order mark would become part of the first key
         } catch (CharacterCodingException e) {
-            return new Reading.Rejected("the document is not UTF-8", "Convert the data of the znode to UTF-8.");
+            return NOT_UTF_8;
+        }
+        if (text.contains("\0")) {
+            return NOT_UTF_8; // UTF-16 without a byte order mark can also be valid UTF-8
         }
         if (text.isBlank()) {
             return new Reading.Missing(); // the document was never written, or was erased by mistake

@@ -395,12 +395,25 @@ class ConfigSourcesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ISO-8859-1", "UTF-16"})
+    @ValueSource(strings = {"ISO-8859-1", "UTF-16", "UTF-16LE"})
     void aDocumentInAnotherEncodingStopsTheStart(Charset charset) {
         String path = "/" + charset + ".properties";
-        client.create(path, "shop.db=Köln".getBytes(charset));
+        // Without an accent and a byte order mark, UTF-16 is also valid UTF-8.
+        boolean utf16 = charset.name().startsWith("UTF-16");
+        client.create(path, (utf16 ? "shop.db=Bonn" : "shop.db=Köln").getBytes(charset));
 
-        assertThatThrownBy(() -> run("baton:" + path).close()).hasMessageContaining("is not UTF-8");
+        assertThatThrownBy(() -> run("baton:" + path).close()).hasMessageContaining(utf16 ? "UTF-16" : "is not UTF-8");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"properties", "yaml"})
+    void aByteOrderMarkIsNotPartOfTheFirstKey(String extension) throws Exception {
+        put("/docs/marked." + extension, "\uFEFFshop.homeTown: Köln\r\n");
+
+        try (ConfigurableApplicationContext application = run("baton:/docs/marked." + extension)) {
+            assertThat(application.getEnvironment().getProperty("shop.homeTown"))
+                    .isEqualTo("Köln");
+        }
     }
 
     @Test
