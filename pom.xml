@@ -106,6 +106,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <picocli.version>4.7.7</picocli.version>
     <logback.version>1.6.10</logback.version>
 
@@ -298,6 +299,11 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -71,6 +71,10 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -175,6 +179,7 @@
                     <include>dev.baton:baton-wire</include>
                     <include>io.netty:*</include>
                     <include>com.fasterxml.jackson.core:jackson-core</include>
+                    <include>commons-io:commons-io</include>
                     <include>org.slf4j:slf4j-api</include>
                     <include>info.picocli:picocli</include>
                     <include>ch.qos.logback:*</include>

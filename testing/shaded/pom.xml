@@ -26,7 +26,7 @@
 
   <dependencies>
     <!-- These are bundled in the jar. They are optional so that users do not get a second copy of them or of their
-         Netty. -->
+         Netty and Commons IO. -->
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-testing-plain</artifactId>
@@ -108,6 +108,7 @@
                   <include>dev.baton:baton-testing-plain</include>
                   <include>dev.baton:baton-server</include>
                   <include>io.netty:*</include>
+                  <include>commons-io:commons-io</include>
                 </includes>
                 <excludes>
                   <exclude>io.netty:netty-codec-compression</exclude>
@@ -132,6 +133,14 @@
                   </excludes>
                 </filter>
                 <filter>
+                  <artifact>commons-io:commons-io</artifact>
+                  <includes>
+                    <include>org/apache/commons/io/**</include>
+                    <include>META-INF/NOTICE.txt</include>
+                    <include>META-INF/maven/**/pom.properties</include>
+                  </includes>
+                </filter>
+                <filter>
                   <artifact>dev.baton:baton-server</artifact>
                   <excludes>
                     <exclude>module-info.class</exclude>
@@ -153,10 +162,14 @@
                   <pattern>io.netty</pattern>
                   <shadedPattern>dev.baton.testing.shaded.io.netty</shadedPattern>
                 </relocation>
+                <relocation>
+                  <pattern>org.apache.commons.io</pattern>
+                  <shadedPattern>dev.baton.testing.shaded.org.apache.commons.io</shadedPattern>
+                </relocation>
                 <!-- As in the client's jar. -->
                 <relocation>
                   <rawString>true</rawString>
-                  <pattern>^META-INF/maven/(io.netty|org.jctools)/</pattern>
+                  <pattern>^META-INF/maven/(io.netty|org.jctools|commons-io)/</pattern>
                   <shadedPattern>META-INF/maven/$1/in-baton-testing/</shadedPattern>
                 </relocation>
               </relocations>

@@ -61,11 +61,13 @@ config_path() {
     esac
 }
 
-# Prints the last value of the key that matches the pattern $1 in the properties file on the standard input. The first
-# sed removes byte order marks and carriage returns. The second drops comments, and joins a line that ends in an odd
-# number of backslashes with the next one. The third selects the key and removes the escapes, as in "a\=b".
+# Prints the last value of the key that matches the pattern $1 in the properties file on the standard input. The tr
+# reduces UTF-16 to ASCII, and the first sed removes UTF-8's byte order marks and carriage returns. The second drops
+# comments, and joins a line that ends in an odd number of backslashes with the next one. The third selects the key and
+# removes the escapes, as in "a\=b".
 property_value() {
-    LC_ALL=C sed -e "s/^$(printf '\357\273\277')//" -e "s/$(printf '\r')\$//" |
+    LC_ALL=C tr -d '\000\376\377' |
+        LC_ALL=C sed -e "s/^$(printf '\357\273\277')//" -e "s/$(printf '\r')\$//" |
         LC_ALL=C sed -e '/^[[:space:]]*[#!]/d' \
             -e :join -e '/[^\\]\(\\\\\)*\\$/{' -e '$!N' -e 's/\\\n[[:space:]]*//' -e 't join' -e '}' |
         LC_ALL=C sed -n -e 's/[[:space:]]*$//' -e 's/\\\(.\)/\1/g' \

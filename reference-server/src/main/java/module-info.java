@@ -18,6 +18,7 @@ module dev.baton.server {
     requires java.security.jgss;
     requires java.security.sasl;
     requires jdk.management;
+    requires org.apache.commons.io;
     requires org.slf4j;
     requires static ch.qos.logback.classic;
     requires static ch.qos.logback.core;

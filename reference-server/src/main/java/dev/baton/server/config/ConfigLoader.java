@@ -16,7 +16,10 @@ import dev.baton.server.options.ServerOptions;
 import dev.baton.server.start.ClientAuth;
 import dev.baton.server.start.OptionMapper;
 import dev.baton.server.start.SecretFiles;
+import java.io.CharConversionException;
+import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -115,6 +118,10 @@ public final class ConfigLoader {
         }
         OptionTable.rows().forEach(option -> property(option, system));
         propertiesWithoutEffect(system);
+        checkApacheSpelling(OptionTable.DATA_DIR, options.dataDir());
+        if (!options.dataLogDir().equals(options.dataDir())) {
+            checkApacheSpelling(OptionTable.DATA_LOG_DIR, options.dataLogDir());
+        }
         readDynamicFile();
         useMembers();
         // This comes after the members, because the own entry can turn on TLS.
@@ -140,18 +147,29 @@ public final class ConfigLoader {
         return new LoadedConfig(options, warnings);
     }
 
-    /** Returns the options in a file, sorted by key. If a key occurs several times, the last one wins. */
-    private List<ConfigText.Entry> readFile(Path file) {
-        SortedMap<String, List<ConfigText.Entry>> byOption = new TreeMap<>();
+    /**
+     * Returns the options in a file, in line order.
+     *
+     * @throws InvalidOptionException if the file cannot be read
+     */
+    static List<ConfigText.Entry> entriesOf(Path file) {
         try {
-            for (ConfigText.Entry entry : ConfigText.entries(file)) {
-                byOption.computeIfAbsent(bare(entry.key()), key -> new ArrayList<>())
-                        .add(entry);
-            }
+            return ConfigText.entries(file);
+        } catch (CharConversionException e) {
+            throw new InvalidOptionException(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new InvalidOptionException("Configuration file " + file + " cannot be read: " + e);
         } catch (IllegalArgumentException e) {
             throw new InvalidOptionException("Configuration file " + file + " cannot be read: " + e.getMessage());
+        }
+    }
+
+    /** Returns the options in a file, sorted by key. If a key occurs several times, the last one wins. */
+    private List<ConfigText.Entry> readFile(Path file) {
+        SortedMap<String, List<ConfigText.Entry>> byOption = new TreeMap<>();
+        for (ConfigText.Entry entry : entriesOf(file)) {
+            byOption.computeIfAbsent(bare(entry.key()), key -> new ArrayList<>())
+                    .add(entry);
         }
         List<String> servers = byOption.keySet().stream()
                 .filter(key -> key.startsWith("server.") && isMemberKey(key))
@@ -292,6 +310,30 @@ public final class ConfigLoader {
         }
     }
 
+    /**
+     * Apache ZooKeeper reads its file as ISO 8859-1, so it stores its data elsewhere if the path is not ASCII. Starting
+     * without that data would look like a total loss to the clients.
+     */
+    private void checkApacheSpelling(ServerOption<?> option, Path dir) {
+        // Unlike a Path, a File accepts characters that the locale cannot represent.
+        File apache =
+                new File(new String(dir.toString().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
+        if (apache.equals(dir.toFile()) || !hasData(apache)) {
+            return;
+        }
+        String found = "Option " + option + ": Apache ZooKeeper reads " + dir + " as " + apache + ", which has data. ";
+        if (hasData(dir.toFile())) {
+            warnings.add(found + "This server uses the data in " + dir + ". Check that it is the current data.");
+        } else {
+            problems.add(found + "Stop ZooKeeper, and move that directory's content to " + dir + ".");
+        }
+    }
+
+    private static boolean hasData(File dir) {
+        String[] files = new File(dir, "version-2").list();
+        return files != null && files.length > 0;
+    }
+
     /** Reads the member entries from the dynamic configuration file, if there is one. */
     private void readDynamicFile() {
         String name = options.get(OptionTable.DYNAMIC_CONFIG_FILE);
@@ -423,6 +465,7 @@ public final class ConfigLoader {
         }
         try {
             String text = idIn(ConfigText.read(file));
+            ConfigText.requireDecoded(text, file, 1);
             if (text.matches("\\+?" + EnsembleMember.ID_FORM)) {
                 return Long.valueOf(text);
             }
@@ -436,7 +479,7 @@ public final class ConfigLoader {
 
     /** Returns the ID in the text of a {@code myid} file. Apache ZooKeeper ignores everything after the first line. */
     static String idIn(String myid) {
-        return myid.trim().lines().findFirst().orElse("").trim();
+        return myid.strip().lines().findFirst().orElse("").strip();
     }
 
     /** Returns the warning for a setting whose feature is disabled, or null if the server would use the setting. */
@@ -520,6 +563,7 @@ public final class ConfigLoader {
     }
 
     private void checkRelations() {
+        SecretFiles.warnOfSpaces(options, warnings::add);
         try {
             options = SecretFiles.read(options);
             OptionMapper.check(options);

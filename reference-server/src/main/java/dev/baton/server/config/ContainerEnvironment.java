@@ -15,7 +15,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -26,7 +25,6 @@ import java.util.regex.Pattern;
 public final class ContainerEnvironment {
     private static final String PREFIX = "ZOO_";
     private static final Pattern SPACES = Pattern.compile("\\s+");
-    private static final Pattern DATA_DIR = Pattern.compile("\\s*dataDir\\s*[=:]\\s*(\\S+)\\s*");
     private static final String CLIENT_PORT = "clientPort=";
 
     private final Map<String, String> environment;
@@ -221,9 +219,10 @@ public final class ContainerEnvironment {
     /** Returns the path of {@code myid}, in the data directory that the configuration file specifies. */
     private Path idFile(Path configFile) {
         Path dir = Path.of(value(ContainerVariable.ZOO_DATA_DIR));
-        for (String line : read(configFile).lines().toList()) {
-            Matcher entry = DATA_DIR.matcher(line);
-            dir = entry.matches() ? Path.of(entry.group(1)) : dir;
+        for (ConfigText.Entry entry : ConfigLoader.entriesOf(configFile)) {
+            if (entry.key().matches("(zookeeper\\.)?dataDir")) {
+                dir = Path.of(entry.value());
+            }
         }
         return dir.resolve("myid");
     }

@@ -2,7 +2,6 @@ package dev.baton.server.file;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,11 +14,11 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +44,7 @@ public final class ConfigFiles {
     private static final String DYNAMIC = ".dynamic.";
     private static final String NEXT = "next";
     private static final String DEFAULT_NAME = "zoo.cfg";
+    private static final Pattern COMMENT = Pattern.compile("#.*");
     private static final int HEX = 16;
 
     private final @Nullable Path mainFile;
@@ -103,7 +103,7 @@ public final class ConfigFiles {
     }
 
     private static EnsembleConfig read(Path file) throws IOException {
-        return EnsembleConfig.parse(ConfigText.read(file));
+        return EnsembleConfig.parse(ConfigText.read(file, COMMENT));
     }
 
     /** Writes a proposed configuration. */
@@ -156,28 +156,12 @@ public final class ConfigFiles {
         if (main == null || !Files.isRegularFile(main)) {
             return;
         }
-        String text = ConfigText.bytesAsText(main);
-        List<String> kept = new ArrayList<>();
-        Iterator<String> lines = text.lines().iterator();
-        while (lines.hasNext()) {
-            StringBuilder option = new StringBuilder(lines.next());
-            // If the last line ends with a backslash, add an empty line so that it doesn't continue into the reference
-            // appended below.
-            while (ConfigText.isContinued(option + "\n")) {
-                option.append('\n').append(lines.hasNext() ? lines.next() : "");
-            }
-            if (!isOfMembers(option.toString(), own)) {
-                kept.add(option.toString());
-            }
-        }
+        byte[] content = Files.readAllBytes(main);
         // The main file can contain passwords, so neither its new version nor its copy may have wider permissions.
         FileAttribute<?>[] permissions = permissionsOf(main);
-        replace(main.resolveSibling(main.getFileName() + ".bak"), ConfigText.bytes(text), permissions);
-        String pointer = "dynamicConfigFile=" + ConfigText.valueOf(dynamic) + "\n";
-        ByteArrayOutputStream changed = new ByteArrayOutputStream();
-        kept.forEach(line -> changed.writeBytes(ConfigText.bytes(line + "\n")));
-        changed.writeBytes(pointer.getBytes(StandardCharsets.UTF_8));
-        replace(main, changed.toByteArray(), permissions);
+        replace(main.resolveSibling(main.getFileName() + ".bak"), content, permissions);
+        String pointer = "dynamicConfigFile=" + ConfigText.valueOf(dynamic);
+        replace(main, ConfigText.edit(content, option -> isOfMembers(option, own), pointer), permissions);
     }
 
     private static FileAttribute<?>[] permissionsOf(Path file) throws IOException {

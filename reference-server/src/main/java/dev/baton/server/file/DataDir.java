@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.io.IOUtils;
 
 /** The directories of a server and the names of the files in them. */
 final class DataDir {
@@ -172,13 +173,15 @@ final class DataDir {
         return logRoot.resolve(INITIALIZE);
     }
 
-    /** Returns the content of a small file. */
+    /** Returns the content of a small file, which an operator may have edited. */
     String readText(Path file) throws IOException {
         try (InputStream in = Channels.newInputStream(files.read(file))) {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(in.readAllBytes()))
-                    .toString();
+            String text = IOUtils.toString(ConfigText.reader(in));
+            if (text.indexOf(ConfigText.UNDECODABLE) >= 0) {
+                throw new StorageException("File " + file + " is damaged: it is not UTF-8 text. Restore it from a"
+                        + " backup, or move this member's data directory away so that it resynchronizes.");
+            }
+            return text;
         }
     }
 

@@ -1,16 +1,18 @@
 package dev.baton.server.start;
 
 import dev.baton.server.auth.Authenticator;
+import dev.baton.server.file.ConfigText;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOption;
 import dev.baton.server.options.ServerOptions;
+import java.io.CharConversionException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.function.Consumer;
 
 /**
  * Reads the secrets that are stored in separate files named by options, such as those of a mounted Kubernetes Secret.
@@ -42,13 +44,36 @@ public final class SecretFiles {
         return result;
     }
 
+    /** Warns about spaces around the secret in each file, including the password files of key stores. */
+    public static void warnOfSpaces(ServerOptions options, Consumer<String> warnings) {
+        for (ServerOption<?> option : OptionTable.rows()) {
+            String file = options.get(option).toString();
+            if (option.key().matches(".*(Secret|[pP]assword)Path") && !file.isEmpty()) {
+                try {
+                    ConfigText.warnOfSpaces(
+                            secretIn(Path.of(file)), "Option " + option + ": the secret in " + file, warnings);
+                } catch (IOException | InvalidPathException e) {
+                    // The code that needs the file reports this.
+                }
+            }
+        }
+    }
+
+    private static String secretIn(Path file) throws IOException {
+        // Editors and echo add a line break, which is not part of the secret.
+        String secret = ConfigText.read(file).replaceFirst("[\\r\\n]+$", "");
+        ConfigText.requireDecoded(secret, file, 1);
+        return secret;
+    }
+
     private static String contentOf(ServerOption<String> option, ServerOptions options) {
         String content;
         try {
-            // Editors and echo add a line break, which is not part of the secret.
-            content = Files.readString(Path.of(options.get(option))).replaceFirst("[\\r\\n]+$", "");
+            content = secretIn(Path.of(options.get(option)));
+        } catch (CharConversionException e) {
+            throw new InvalidOptionException("Option " + option + ": " + e.getMessage());
         } catch (IOException | InvalidPathException e) {
-            throw invalid(option, options, "cannot be read as UTF-8 text: " + e);
+            throw invalid(option, options, "cannot be read: " + e);
         }
         if (content.isEmpty()) {
             throw invalid(option, options, "is empty");

@@ -7,6 +7,7 @@ import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -161,6 +162,16 @@ class ContainerEnvironmentTest {
         assertThat(prepared.warnings())
                 .containsExactly("File " + file
                         + " exists, so these variables have no effect: ZOO_DATA_DIR, ZOO_DATA_LOG_DIR, ZOO_TICK_TIME.");
+    }
+
+    @Test
+    void aDataDirectoryInLatin1IsRefusedWithItsLine() throws IOException {
+        Path file = Files.createDirectories(dir.resolve("conf")).resolve("zoo.cfg");
+        Files.writeString(file, "# René\ndataDir=" + dir + "/données\n", StandardCharsets.ISO_8859_1);
+
+        assertThatThrownBy(() -> ContainerEnvironment.prepare(variables))
+                .isInstanceOf(InvalidOptionException.class)
+                .hasMessageContainingAll("Line 2 of " + file, "UTF-8");
     }
 
     @Test

@@ -10,7 +10,6 @@ import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.PeerOptions;
 import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,24 +53,24 @@ class MembersConfigTest {
         return loaded.options().ensembleConfig().orElseThrow();
     }
 
-    /**
-     * Windows editors may start a file with a byte order mark. If that corrupted the dataDir key, the server would
-     * start without its data.
-     */
+    /** Apache ZooKeeper reads the file as ISO 8859-1, so it has stored its data under another name. */
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void readsFilesThatBeginWithAByteOrderMark(Charset charset) throws IOException {
-        Path data = Files.createDirectory(dir.resolve("data"));
-        Files.writeString(data.resolve("myid"), "\uFEFF2\r\n", charset);
-        Path file = Files.writeString(
-                dir.resolve("zoo.cfg"),
-                "\uFEFFdataDir=" + data + "\r\nserver.1=zoo1:2888:3888\r\nserver.2=zoo2:2888:3888\r\n"
-                        + "server.3=zoo3:2888:3888\r\n",
-                charset);
-        LoadedConfig loaded = ConfigLoader.load(file, new Properties(), true);
-        assertThat(loaded.options().dataDir()).isEqualTo(data);
-        assertThat(loaded.options().ensembleConfig()).isPresent();
-        assertThat(loaded.warnings()).isEmpty();
+    @ValueSource(strings = {"dataDir", "dataLogDir"})
+    void aServerDoesNotStartEmptyBesideTheDataOfApacheZooKeeper(String key) throws IOException {
+        Path ours = dir.resolve("données");
+        Path apaches = dir.resolve("donnÃ©es");
+        Path file = Files.writeString(dir.resolve("zoo.cfg"), key + "=" + ours);
+        Files.createFile(Files.createDirectories(apaches.resolve("version-2")).resolve("log.1"));
+        Files.createDirectories(ours.resolve("version-2"));
+
+        assertThatThrownBy(() -> ConfigLoader.load(file, new Properties(), false))
+                .hasMessageContainingAll(key, ours.toString(), apaches.toString());
+
+        Files.createFile(ours.resolve("version-2/log.1"));
+        assertThat(ConfigLoader.load(file, new Properties(), false).warnings())
+                .singleElement()
+                .asString()
+                .contains(ours.toString(), apaches.toString());
     }
 
     @Test

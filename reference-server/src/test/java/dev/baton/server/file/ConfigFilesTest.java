@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -14,6 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the files have the format of Apache ZooKeeper. */
 class ConfigFilesTest {
@@ -114,6 +118,34 @@ class ConfigFilesTest {
                         "sslQuorum=true",
                         "tickTime=500",
                         "dynamicConfigFile=" + dir.resolve("zoo.cfg.dynamic.100000000"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ISO-8859-1, false", "UTF-8, true", "UTF-16LE, true", "UTF-16BE, true"})
+    void theMainFileKeepsItsOtherBytes(Charset charset, boolean marked) throws IOException {
+        String mark = marked ? "\uFEFF" : "";
+        String others = "# René\r\n\r\ntickTime=500 \r\n";
+        byte[] before = (mark + "server.2=b:\\\r\n  1:2\r\n" + others).getBytes(charset);
+        Path main = Files.write(dir.resolve("zoo.cfg"), before);
+
+        new ConfigFiles(main, dir).activate(FIRST, FIRST.member(2));
+
+        String pointer = "dynamicConfigFile=" + dir.resolve("zoo.cfg.dynamic.100000000") + "\r\n";
+        assertThat(main).hasBinaryContent((mark + others + pointer).getBytes(charset));
+        assertThat(dir.resolve("zoo.cfg.bak")).hasBinaryContent(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"tickTime=500", "tickTime=500\\", "tickTime=500\\\r", "tickTime=500\\\r\n", "tickTime=500\n#"})
+    void theReferenceDoesNotBecomePartOfTheLastLine(String text) throws IOException {
+        Path main = Files.writeString(dir.resolve("zoo.cfg"), text);
+
+        new ConfigFiles(main, dir).activate(FIRST, FIRST.member(2));
+
+        assertThat(ConfigText.entries(main))
+                .extracting(ConfigText.Entry::value)
+                .containsExactly("500", dir.resolve("zoo.cfg.dynamic.100000000").toString());
     }
 
     /** An option that stayed would contradict the entry after the port has moved, and the member would not start. */

@@ -17,6 +17,7 @@ import dev.baton.server.zab.log.ZxidRanges;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -333,6 +334,16 @@ class HistoryRewriterTest {
         assertThat(recovered.acceptedEpoch()).isEqualTo(3);
         assertThat(recovered.currentEpoch()).isEqualTo(1);
         assertThat(recovered.lastZxid()).isEqualTo(Zxid.of(3, 1));
+    }
+
+    @Test
+    void anEpochFileMayComeFromAnEditorButMustBeText() throws IOException {
+        Path accepted = Disks.versionDir(dir).resolve("acceptedEpoch");
+        Files.writeString(accepted, "\uFEFF9\r\n", StandardCharsets.UTF_16LE);
+        assertThat(Disks.recover(dir).acceptedEpoch()).isEqualTo(9);
+
+        Files.write(accepted, new byte[] {'9', (byte) 0xE9});
+        assertThatThrownBy(() -> Disks.recover(dir)).hasMessageContainingAll("acceptedEpoch", "damaged");
     }
 
     @Test

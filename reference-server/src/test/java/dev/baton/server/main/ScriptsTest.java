@@ -8,6 +8,7 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -374,6 +375,15 @@ class ScriptsTest {
         assertThat(succeed("zkCli.sh", "-client-configuration", "client.cfg", "ls", "/")
                         .lines())
                 .contains("BATON_TLS=TRUE");
+    }
+
+    @Test
+    void theShellReadsTheTlsSwitchFromAFileInUtf16() throws IOException, InterruptedException {
+        Files.writeString(
+                dir.resolve("client.cfg"), "\uFEFFzookeeper.client.secure=true\r\n", StandardCharsets.UTF_16LE);
+        assertThat(succeed("zkCli.sh", "-client-configuration", "client.cfg", "ls", "/")
+                        .lines())
+                .contains("BATON_TLS=true");
     }
 
     @Test

@@ -79,6 +79,7 @@ final class BatonImage {
             "dev.baton.server.tree.DataTree",
             "dev.baton.wire.io.WireReader",
             "com.fasterxml.jackson.core.JsonFactory",
+            "org.apache.commons.io.IOUtils",
             "org.slf4j.Logger",
             "ch.qos.logback.core.Context",
             "ch.qos.logback.classic.Logger",

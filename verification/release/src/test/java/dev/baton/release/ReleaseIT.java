@@ -150,7 +150,8 @@ class ReleaseIT {
                         "META-INF/THIRD-PARTY")
                 // Even a failed attempt to load epoll makes JDK 24 and later warn.
                 .noneMatch(name -> name.contains("/epoll/"))
-                .noneMatch(name -> name.matches("io/.*|META-INF/(native/.*|io\\.netty.*|services/(?!dev\\.baton).+)"));
+                .noneMatch(name ->
+                        name.matches("(io|org)/.*|META-INF/(native/.*|io\\.netty.*|services/(?!dev\\.baton).+)"));
         try (ZipFile zip = new ZipFile(file(artifact, ".jar").toFile())) {
             for (ZipEntry entry : Collections.list(zip.entries())) {
                 // Classes are included, because substitutions for native images name their targets in strings.

@@ -1,5 +1,7 @@
 package dev.baton.server.net.sasl;
 
+import dev.baton.server.file.ConfigText;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
@@ -24,6 +26,8 @@ public final class JaasSection {
 
     /** Matches "Line 2:" at the start of a line of the JDK's message, in any of its languages. */
     private static final Pattern LINE = Pattern.compile("^\\s*\\p{L}+\\h?(\\d+)\\h?:", Pattern.MULTILINE);
+
+    private static final Pattern COMMENT = Pattern.compile("(?<![^\\s;{}\"])/(\\*(?s:.*?)\\*/|.*)");
 
     private JaasSection() {}
 
@@ -122,12 +126,27 @@ public final class JaasSection {
         if (!Files.isReadable(file)) {
             throw new IllegalArgumentException("the file " + file + " cannot be read");
         }
+        String mark;
+        try {
+            // The JDK would silently replace undecodable bytes in a password.
+            ConfigText.read(file, COMMENT);
+            mark = ConfigText.markOf(file);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("the file " + file + " cannot be read: " + e.getMessage(), e);
+        }
         AppConfigurationEntry @Nullable [] entries;
         try {
-            entries = Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()))
-                    .getAppConfigurationEntry(section);
+            Configuration sections = Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
+            entries = sections.getAppConfigurationEntry(section);
+            if (entries == null) {
+                // The JDK takes a byte order mark for a part of the first section's name.
+                entries = sections.getAppConfigurationEntry('\uFEFF' + section);
+            }
         } catch (NoSuchAlgorithmException | SecurityException e) {
-            throw new IllegalArgumentException("the file " + file + " has a syntax error" + placeOf(e));
+            throw new IllegalArgumentException("the file " + file + " has a syntax error" + placeOf(e)
+                    + (mark == null
+                            ? ""
+                            : ". It begins with the byte order mark of " + mark + ". Save it as UTF-8 without one"));
         }
         return entries == null ? new AppConfigurationEntry[0] : entries;
     }
