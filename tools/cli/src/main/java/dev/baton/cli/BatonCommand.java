@@ -267,6 +267,11 @@ public final class BatonCommand implements AutoCloseable {
         }
     }
 
+    /** Returns why the configuration file cannot be used, or null if it can. */
+    public @Nullable String settingsProblem() {
+        return settings.problem();
+    }
+
     /** Prints an informational line that is not part of the result. */
     public void printNote(String text) {
         endProgress();

@@ -4,7 +4,6 @@ import dev.baton.server.file.ConfigText;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOption;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.regex.Pattern;
@@ -27,11 +26,11 @@ public final class MemberSettings {
         Properties settings = new Properties();
         if (zooCfg != null) {
             Properties file = new Properties();
-            file.load(new StringReader(ConfigText.read(zooCfg)));
+            ConfigText.entries(zooCfg).forEach(entry -> file.setProperty(entry.key(), entry.value()));
             for (ServerOption<?> option : OptionTable.rows()) {
                 String value = file.getProperty(option.key(), file.getProperty("zookeeper." + option.key()));
                 if (value != null && COMMON.matcher(option.key()).matches()) {
-                    settings.setProperty(option.property(), value.strip());
+                    settings.setProperty(option.property(), value);
                 }
             }
         }

@@ -1,13 +1,15 @@
 package dev.baton.cli.config;
 
+import dev.baton.server.file.ConfigText;
+import java.io.CharConversionException;
 import java.io.IOException;
-import java.io.Reader;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +19,14 @@ import org.jspecify.annotations.Nullable;
 public final class Settings {
     private static final String PREFIX = "BATON_";
 
+    private static final String KEYS = "connect, admin, auth, tls, tls.trust, tls.trust.password, tls.certificate,"
+            + " tls.key, tls.password, allow.stale, output, timeout";
+
     private final Map<String, String> environment;
     private final Terminal terminal;
-    private final Properties file = new Properties();
+    private final Map<String, String> file = new HashMap<>();
+    private final List<String> warnings = new ArrayList<>();
+    private @Nullable String problem;
 
     /** Creates settings from the given environment variables. {@code BATON_CONFIG} can name the configuration file. */
     public Settings(Map<String, String> environment, Path home) {
@@ -33,12 +40,45 @@ public final class Settings {
         String named = environment.get(PREFIX + "CONFIG");
         Path path = named == null ? home.resolve(".baton").resolve("config") : Path.of(named);
         if (named != null || Files.exists(path)) {
-            try (Reader reader = Files.newBufferedReader(path)) {
-                file.load(reader);
+            try {
+                ConfigText.entries(path).forEach(entry -> add(entry, path));
+            } catch (CharConversionException e) {
+                problem = e.getMessage();
             } catch (IOException e) {
-                throw new UncheckedIOException("cannot read the configuration file " + path, e);
+                problem = "Cannot read the configuration file " + path + ": " + e;
+            } catch (IllegalArgumentException e) {
+                problem = "Cannot use the configuration file " + path + ": " + e.getMessage();
             }
         }
+    }
+
+    /** Accepts only lines that have an effect, because ignoring one could turn off TLS. */
+    private void add(ConfigText.Entry entry, Path path) {
+        String key = entry.key();
+        if (!List.of(KEYS.split(", ")).contains(key)) {
+            // Do not quote the line, which may be a password.
+            throw new IllegalArgumentException(
+                    "line " + entry.line() + " has an unknown key. Expected one of " + KEYS + ".");
+        }
+        if (key.equals("tls") && entry.value().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "line " + entry.line() + " has no value. Expected tls=true or tls=false.");
+        }
+        boolean isSecret = key.equals("auth") || key.endsWith(".password");
+        if (isSecret) {
+            ConfigText.warnOfSpaces(entry.untrimmedValue(), "The value of " + key + " in " + path, warnings::add);
+        }
+        file.put(key, isSecret ? entry.untrimmedValue() : entry.value());
+    }
+
+    /** Returns why the configuration file cannot be used, or null if it can. With a problem, only help may be shown. */
+    public @Nullable String problem() {
+        return problem;
+    }
+
+    /** Returns the warnings about the configuration file. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     /** Returns the settings of this process. */
@@ -68,7 +108,7 @@ public final class Settings {
      */
     public @Nullable String find(String name) {
         String variable = environment.get(variableOf(name));
-        return variable == null ? file.getProperty(name) : variable;
+        return variable == null ? file.get(name) : variable;
     }
 
     /** Returns the name of the environment variable for a setting. */

@@ -10,7 +10,6 @@ import java.io.FileOutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -26,15 +25,9 @@ public final class BatonMain {
             ClassLoading.run();
             return;
         }
-        int code;
-        try {
-            Settings settings = Settings.ofProcess();
-            escapeSystemErr(settings.terminal());
-            code = run(settings, out, err, args);
-        } catch (UncheckedIOException e) {
-            err.println(e.getMessage() + ": " + e.getCause());
-            code = ExitCode.USAGE;
-        }
+        Settings settings = Settings.ofProcess();
+        escapeSystemErr(settings.terminal());
+        int code = run(settings, out, err, args);
         out.flush();
         System.exit(code);
     }
@@ -52,6 +45,7 @@ public final class BatonMain {
 
     /** Runs a command line and returns the exit code. */
     public static int run(Settings settings, PrintWriter out, PrintWriter err, String... args) {
+        settings.warnings().forEach(err::println);
         try (BatonCommand baton = new BatonCommand(settings)) {
             return new CommandTable(out, err).run(baton, args);
         }

@@ -157,7 +157,7 @@ final class CommandTable implements Commands {
         }
         shorten(line);
         listCommandsByTask(line);
-        line.setExecutionStrategy(CommandTable::runOrShowHelp);
+        line.setExecutionStrategy(parsed -> runOrShowHelp(baton, parsed));
         line.setOut(out);
         line.setErr(err);
         line.setCaseInsensitiveEnumValuesAllowed(true);
@@ -209,7 +209,7 @@ final class CommandTable implements Commands {
      * Runs the command. For a command that only groups subcommands, such as {@code baton} or {@code baton log}, prints
      * its usage instead.
      */
-    private static int runOrShowHelp(ParseResult parsed) {
+    private static int runOrShowHelp(BatonCommand baton, ParseResult parsed) {
         Integer helped = CommandLine.executeHelpRequest(parsed);
         if (helped != null) {
             return helped;
@@ -218,6 +218,11 @@ final class CommandTable implements Commands {
         CommandLine last = path.get(path.size() - 1);
         Object command = last.getCommand();
         if (command instanceof Callable<?> || last.getSubcommands().isEmpty()) {
+            String problem = baton.settingsProblem();
+            if (problem != null) {
+                baton.printNote(problem);
+                return ExitCode.USAGE;
+            }
             return new CommandLine.RunLast().execute(parsed);
         }
         // A script that runs just 'baton backup' must not conclude that it has made a backup.

@@ -35,7 +35,7 @@ final class ProfileSelection {
         this.path = path;
         this.file = file;
         this.otherArguments = otherArguments;
-        this.content = new SettingsFile(file);
+        this.content = new SettingsFile(file, baton::printNote);
         int comma = path.lastIndexOf(',');
         this.commonPath =
                 comma > 0 && content.profiles().contains(path.substring(comma + 1)) ? path.substring(0, comma) : path;

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.server.file.ConfigText;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -36,6 +37,12 @@ final class SettingsFile {
 
     private static final Pattern ONLY_LOCAL = Pattern.compile("spring\\.(config\\.import|profiles\\.).*");
 
+    /** Matches all comments of both formats, but also text in a value that looks like one. */
+    private static final Pattern COMMENT = Pattern.compile("(?m)(^[ \\t]*!|(?<!\\S)#).*");
+
+    /** Replaces undecodable bytes, which the YAML parser would refuse even in a comment. Unicode assigns it no meaning. */
+    private static final char UNDECODABLE = '\uFDD0';
+
     /**
      * One document of the file.
      *
@@ -45,12 +52,18 @@ final class SettingsFile {
 
     private final List<Section> sections = new ArrayList<>();
 
-    SettingsFile(Path file) throws IOException {
+    SettingsFile(Path file, Consumer<String> warnings) throws IOException {
         String name = file.toString();
         if (name.endsWith(".yaml") || name.endsWith(".yml")) {
             readYaml(file);
         } else if (name.endsWith(".properties")) {
             readProperties(file);
+            // Trailing spaces are part of a value, as in Spring Boot. In YAML, they need quotes and so are visible.
+            for (Section section : sections) {
+                section.values()
+                        .forEach((key, value) ->
+                                ConfigText.warnOfSpaces(value, "The value of " + key + " in " + file, warnings));
+            }
         } else {
             throw new CommandException(
                     ExitCode.USAGE, "The name of " + file + " must end in .yaml, .yml or .properties.");
@@ -124,8 +137,12 @@ final class SettingsFile {
         return key.substring(0, end).replaceAll("[-_]", "").toLowerCase(Locale.ROOT) + key.substring(end);
     }
 
+    private static String textOf(Path file) throws IOException {
+        return ConfigText.read(file, COMMENT).replace(ConfigText.UNDECODABLE, UNDECODABLE);
+    }
+
     private void readYaml(Path file) throws IOException {
-        try (YAMLParser parser = new YAMLFactory().createParser(Files.readString(file))) {
+        try (YAMLParser parser = new YAMLFactory().createParser(textOf(file))) {
             while (parser.nextToken() != null) {
                 if (parser.currentToken() == JsonToken.START_OBJECT) {
                     Map<String, String> values = new TreeMap<>();
@@ -143,11 +160,9 @@ final class SettingsFile {
     }
 
     private void readProperties(Path file) throws IOException {
-        // some Windows editors write a byte order mark, which would become part of the first key
-        String text = Files.readString(file).replaceFirst("^\uFEFF", "");
         StringBuilder section = new StringBuilder();
         String previous = "";
-        for (String line : text.lines().toList()) {
+        for (String line : textOf(file).lines().toList()) {
             // As in Spring Boot, a separator that follows a comment is part of that comment.
             if (line.matches("[#!]---\\s*") && !previous.startsWith(line.substring(0, 1))) {
                 addSection(file, parseProperties(section.toString()));
@@ -172,7 +187,9 @@ final class SettingsFile {
     private void addSection(Path file, Map<String, String> document) {
         Section section = new Section(new LinkedHashSet<>(), new TreeMap<>());
         document.forEach((key, value) -> {
-            if (ON_PROFILE.matcher(relaxed(key)).matches()) {
+            if ((key + value).indexOf(UNDECODABLE) >= 0) {
+                throw unsupported(file, "text that is not UTF-8 in " + key + ". Save the file as UTF-8");
+            } else if (ON_PROFILE.matcher(relaxed(key)).matches()) {
                 // Without "not" and "and", an expression is just a list of alternatives.
                 Stream.of(value.split(value.contains("!") || value.contains("&") ? "," : "[,|()]"))
                         .map(String::strip)

@@ -6,11 +6,10 @@ import dev.baton.cli.Commands;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.config.Settings;
 import dev.baton.client.BatonClient;
+import dev.baton.server.file.ConfigText;
 import dev.baton.server.file.FileOpener;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,8 +59,11 @@ public final class ShellCommand implements Callable<Integer> {
     }
 
     private static int runInput(ShellLines lines) throws IOException, InterruptedException {
-        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        BufferedReader input = ConfigText.reader(System.in);
+        long number = 0;
         for (String line = input.readLine(); line != null && !lines.isEnded(); line = input.readLine()) {
+            // A line that begins with # is no command, so its encoding does not matter.
+            ConfigText.requireDecoded(line.replaceFirst("^\\s*#.*", ""), "standard input", ++number);
             lines.run(line);
         }
         return lines.exitCode();

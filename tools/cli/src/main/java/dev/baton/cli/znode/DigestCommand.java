@@ -4,15 +4,14 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.server.auth.Authenticator;
-import java.io.BufferedReader;
+import dev.baton.server.file.ConfigText;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -72,7 +71,11 @@ public final class DigestCommand implements Callable<Integer> {
     private @Nullable String readPassword() throws IOException {
         Console console = System.console();
         if (console == null) {
-            return new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+            String line =
+                    Objects.requireNonNullElse(ConfigText.reader(System.in).readLine(), "");
+            ConfigText.requireDecoded(line, "standard input", 1);
+            ConfigText.warnOfSpaces(line, "The password on standard input", baton::printNote);
+            return line;
         }
         char[] password = console.readPassword("Password for %s: ", user);
         if (password != null && !Arrays.equals(password, console.readPassword("Repeat the password: "))) {

@@ -9,10 +9,11 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
 import dev.baton.client.Reconfiguration;
 import dev.baton.data.ClientInfo;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.file.ConfigText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -146,14 +147,22 @@ public final class Ensemble {
                     : Reconfiguration.ofJoining(add.toArray(String[]::new)).withLeaving(leaving);
         }
 
+        /** Refuses a line that it does not understand, because skipping it could remove a member. */
         private static List<String> membersOf(Path file) {
-            try (var lines = Files.lines(file)) {
-                return lines.map(String::strip)
-                        .filter(line -> line.startsWith("server."))
-                        .toList();
-            } catch (IOException e) {
+            List<String> lines = new ArrayList<>();
+            try {
+                for (ConfigText.Entry entry : ConfigText.entries(file)) {
+                    if (EnsembleConfig.Builder.isMemberKey(entry.key())) {
+                        lines.add(entry.key() + "=" + entry.value());
+                    } else if (!entry.key().equals("version")) {
+                        throw new IllegalArgumentException("line " + entry.line()
+                                + " has an unknown key. Expected only server.N, group.N, weight.N and version.");
+                    }
+                }
+            } catch (IOException | IllegalArgumentException e) {
                 throw new CommandException(ExitCode.USAGE, "Cannot read " + file + ": " + e.getMessage());
             }
+            return lines;
         }
     }
 

@@ -8,6 +8,7 @@ import dev.baton.cli.output.Printer;
 import dev.baton.data.Acl;
 import dev.baton.data.Stat;
 import dev.baton.server.backup.ZnodeState;
+import dev.baton.server.file.ConfigText;
 import dev.baton.server.net.admin.JsonReader;
 import dev.baton.server.storage.StorageException;
 import dev.baton.server.tree.SequenceCounter;
@@ -15,6 +16,7 @@ import dev.baton.server.tree.ZnodeLifetime;
 import dev.baton.wire.path.ZnodePath;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
+import java.io.CharConversionException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -129,7 +131,7 @@ public final class ExportFile {
          * @param name what messages call the export, since the file may be a temporary copy
          */
         Reader(Path file, String name, @Nullable String target) throws IOException {
-            this.lines = Files.newBufferedReader(file);
+            this.lines = ConfigText.reader(Files.newInputStream(file));
             this.name = name;
             this.target = target;
         }
@@ -146,6 +148,7 @@ public final class ExportFile {
                 if (line == null) {
                     throw new IllegalArgumentException("the file is truncated: its end marker is missing");
                 }
+                ConfigText.requireDecoded(line, name, number);
                 Map<String, @Nullable Object> object =
                         JsonReader.readObject(new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8)));
                 checkFormat(member(object, FORMAT, Long.class));
@@ -157,6 +160,8 @@ public final class ExportFile {
                 }
                 isEnded = true;
                 return null;
+            } catch (CharConversionException e) {
+                throw new CommandException(ExitCode.FAILED, String.valueOf(e.getMessage()));
             } catch (IOException | IllegalArgumentException | CommandException e) {
                 throw new CommandException(
                         ExitCode.FAILED, "Line " + number + " of the export is invalid: " + e.getMessage());

@@ -10,12 +10,12 @@ import dev.baton.data.Acl;
 import dev.baton.server.backup.Difference;
 import dev.baton.server.backup.ProgressListener;
 import dev.baton.server.backup.ZnodeState;
+import dev.baton.server.file.ConfigText;
 import dev.baton.server.tree.SequenceCounter;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +27,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -127,8 +126,8 @@ public final class ImportCommand extends ZnodeCommand {
     private void importFile(BatonClient client, Path export) throws InterruptedException, IOException {
         long total = 0;
         if (baton.progress().isOnTerminal()) {
-            try (Stream<String> lines = Files.lines(export, StandardCharsets.ISO_8859_1)) {
-                total = lines.count();
+            try (InputStream in = Files.newInputStream(export)) {
+                total = ConfigText.reader(in).lines().count();
             }
         }
         Counts counts = pass(client, export, total, false);

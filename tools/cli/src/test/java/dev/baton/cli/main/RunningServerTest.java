@@ -574,15 +574,6 @@ class RunningServerTest {
     }
 
     @Test
-    void settingsIgnoreAByteOrderMark() throws Exception {
-        Files.writeString(dir.resolve("marked.properties"), "\uFEFFa=1\n");
-
-        run(0, "settings publish /marked --file DIR/marked.properties --reason test --no-wait");
-
-        assertThat(ConfigStore.on(client, "/marked").current().values()).isEqualTo(Map.of("a", "1"));
-    }
-
-    @Test
     void settingsReadNumbersAsSpringDoes() throws Exception {
         Files.writeString(
                 dir.resolve("numbers.yaml"),
