@@ -1,6 +1,8 @@
 package dev.baton.client.error;
 
+import dev.baton.data.InternalApi;
 import java.io.Serial;
+import org.jspecify.annotations.Nullable;
 
 /** Thrown when the client is closed before the reply arrives. */
 public final class ClientClosedException extends BatonException {
@@ -8,7 +10,13 @@ public final class ClientClosedException extends BatonException {
     private static final long serialVersionUID = 1L;
 
     public ClientClosedException(ErrorContext context, Applied applied) {
-        super(context + ": the client is closed", context, applied, null);
+        this(context, applied, null);
+    }
+
+    /** Creates an exception whose cause is the internal error that has stopped the client, if there was one. */
+    @InternalApi
+    public ClientClosedException(ErrorContext context, Applied applied, @Nullable Throwable cause) {
+        super(context + ": the client is closed", context, applied, cause);
     }
 
     @Override

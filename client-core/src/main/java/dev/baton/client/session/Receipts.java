@@ -276,7 +276,8 @@ public final class Receipts {
                 receipt.version++;
                 receipt.creation = ErrorCode.OK;
             }
-            if (receipt.creation == null || receipt.isCreated()) {
+            // Retire a receipt whose version has wrapped around, before it reaches -1, which matches any version.
+            if (receipt.version >= 0 && (receipt.creation == null || receipt.isCreated())) {
                 free.push(receipt);
             }
         }

@@ -164,6 +164,10 @@ final class ReplyHandler {
                         out);
             }
             return ReplyEffect.VIOLATION;
+        } catch (Throwable e) {
+            // Internal error, such as a reply that exhausts the heap: see onBatchReply.
+            operations.resend(List.of(operation));
+            throw e;
         }
     }
 

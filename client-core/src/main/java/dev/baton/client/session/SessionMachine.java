@@ -17,6 +17,7 @@ import dev.baton.wire.session.ConnectResponse;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of a client's session. It finds a server, opens or resumes the session, and keeps it alive. It
@@ -76,6 +77,10 @@ public final class SessionMachine {
 
     private ConnectionState state = ConnectionState.CONNECTING;
     private boolean closing;
+
+    /** The internal error that has stopped the client, if any. */
+    private @Nullable Throwable fault;
+
     private String rejectedScheme = "";
     private long closeDeadlineNanos = NEVER;
     private long deadlineNanos = NEVER;
@@ -162,10 +167,11 @@ public final class SessionMachine {
      *
      * @param submitted the operations that the failed step was submitting, if any
      */
-    public void abort(String why, List<Operation> submitted, SessionOutbox out) {
+    public void abort(Throwable cause, List<Operation> submitted, SessionOutbox out) {
+        fault = cause;
         if (!connection.isEnded()) {
             closing = true;
-            completeClose(why, out);
+            completeClose("the client stopped after an internal error: " + cause, out);
         }
         // The failed step may not have queued these operations yet, in which case completeClose() has not failed them.
         for (Operation operation : submitted) {
@@ -506,7 +512,7 @@ public final class SessionMachine {
                     out);
         } else if (closing || connection.isEnded()) {
             OperationQueue.fail(
-                    operation, new ClientClosedException(operation.context(frames.zxidSeen()), Applied.NO), out);
+                    operation, new ClientClosedException(operation.context(frames.zxidSeen()), Applied.NO, fault), out);
         } else {
             operations.submit(operation);
         }
@@ -656,7 +662,7 @@ public final class SessionMachine {
     }
 
     private BatonException closedException(Operation operation) {
-        return new ClientClosedException(operation.context(frames.zxidSeen()), operation.applied());
+        return new ClientClosedException(operation.context(frames.zxidSeen()), operation.applied(), fault);
     }
 
     private void transitionTo(

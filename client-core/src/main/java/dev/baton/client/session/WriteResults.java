@@ -73,7 +73,7 @@ final class WriteResults {
             if (step instanceof CreateRequest create) {
                 results.add(created(create, create.path(), zxid, receipt.mtime(), session));
             } else if (step instanceof SetData.Request set) {
-                int version = set.version() == -1 ? -1 : set.version() + 1;
+                int version = set.version() == -1 ? -1 : SetData.nextVersion(set.version());
                 Stat stat = new Stat(0, zxid, 0, receipt.mtime(), version, 0, 0, 0, lengthOf(set.data()), 0, 0);
                 results.add(MultiResult.success(OpCode.SET_DATA, new SetData.Response(stat)));
             } else {

@@ -457,7 +457,7 @@ public final class SessionDriver {
         broken = true;
         closeRequested.set(true);
         List<Operation> submittedNow = input instanceof SessionInput.Submit submit ? submit.operations() : List.of();
-        machine.abort("the client stopped after an internal error: " + fault, submittedNow, outbox);
+        machine.abort(fault, submittedNow, outbox);
     }
 
     /** Runs nonessential code, such as a metrics listener or the flight recorder, and logs any failure. */

@@ -6,14 +6,6 @@ import dev.baton.server.tree.StoredStat;
 final class StatChanges {
     private StatChanges() {}
 
-    /**
-     * Returns the data or ACL version after a write. A version that has wrapped around skips -1, because a client that
-     * passes it back would write unconditionally.
-     */
-    static int nextVersion(int version) {
-        return version == -2 ? 0 : version + 1;
-    }
-
     static StoredStat withChildChange(StoredStat s, int cversion, long pzxid) {
         return new StoredStat(
                 s.czxid(),

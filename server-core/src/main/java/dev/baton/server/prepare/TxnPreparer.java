@@ -211,7 +211,7 @@ public final class TxnPreparer {
         if (acl.equals(current)) {
             return null;
         }
-        int aversion = StatChanges.nextVersion(root.live().aversion());
+        int aversion = SetData.nextVersion(root.live().aversion());
         pending.setAcl(context.zxid(), root, StatChanges.withAcl(root.live(), aversion), acl);
         return seal(TxnType.SET_ACL, new SetAclTxn("/", acl, aversion), context);
     }
@@ -407,7 +407,7 @@ public final class TxnPreparer {
                         path, ZnodeLifetime.of(stat.ephemeralOwner()), oldLength, newLength, context)) {
             return error(TreeLimit.REFUSAL);
         }
-        int version = StatChanges.nextVersion(stat.version());
+        int version = SetData.nextVersion(stat.version());
         StoredStat after = StatChanges.withData(stat, version, context.zxid(), context.wallMillis());
         pending.setData(context.zxid(), node, after, data);
         return new SetDataTxn(path, data, version);
@@ -436,7 +436,7 @@ public final class TxnPreparer {
         if (treeLimit.refusesAcl(acl, context)) {
             return error(TreeLimit.REFUSAL);
         }
-        int next = StatChanges.nextVersion(aversion);
+        int next = SetData.nextVersion(aversion);
         pending.setAcl(context.zxid(), node, StatChanges.withAcl(node.live(), next), acl);
         return new SetAclTxn(path, acl, next);
     }
@@ -457,7 +457,7 @@ public final class TxnPreparer {
         if (!matches(request.version(), version)) {
             return error(ErrorCode.BAD_VERSION);
         }
-        return new CheckVersionTxn(path, StatChanges.nextVersion(version));
+        return new CheckVersionTxn(path, SetData.nextVersion(version));
     }
 
     /** Returns whether the server must delete a container or TTL node. */

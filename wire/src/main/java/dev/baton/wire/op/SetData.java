@@ -11,6 +11,14 @@ public final class SetData {
 
     private SetData() {}
 
+    /**
+     * Returns the data or ACL version after a write. A version that has wrapped around skips -1, because a client that
+     * passes it back would write unconditionally.
+     */
+    public static int nextVersion(int version) {
+        return version == -2 ? 0 : version + 1;
+    }
+
     /** A request to replace a znode's data. A version of -1 matches any version. */
     public record Request(String path, byte @Nullable [] data, int version) implements OpRequest {
         public static Request read(WireReader in) {

@@ -37,6 +37,13 @@ import org.jspecify.annotations.Nullable;
 public final class ExportFile {
     private static final String COMPLETE = "complete";
     private static final String FORMAT = "format";
+    private static final String SAMPLE = "sample";
+
+    /**
+     * The end marker of an export that is not all ASCII has this letter in the field {@value #SAMPLE}. Windows PowerShell
+     * decodes redirected output with a legacy code page, and then saves the wrong letters as valid UTF-16.
+     */
+    private static final String SAMPLE_LETTER = "\u00e9";
 
     /** The format of exports. Raise it only for a change that earlier versions must not ignore. */
     private static final int CURRENT_FORMAT = 1;
@@ -52,6 +59,7 @@ public final class ExportFile {
         private long exported;
         private long ephemerals;
         private boolean isFirstLine = true;
+        private boolean isAscii = true;
 
         /**
          * Creates a writer.
@@ -101,7 +109,11 @@ public final class ExportFile {
 
         /** Prints the end marker, which shows that the export is complete. */
         public void end() throws IOException {
-            print(new LinkedHashMap<>(Map.of(COMPLETE, true)));
+            Map<String, @Nullable Object> marker = new LinkedHashMap<>(Map.of(COMPLETE, true));
+            if (!isAscii) {
+                marker.put(SAMPLE, SAMPLE_LETTER);
+            }
+            print(marker);
             baton.printNote("Exported " + exported + " znodes"
                     + (ephemerals == 0 ? "." : ", and skipped " + ephemerals + " ephemeral ones."));
         }
@@ -111,6 +123,9 @@ public final class ExportFile {
                 object.put(FORMAT, CURRENT_FORMAT);
                 isFirstLine = false;
             }
+            isAscii = isAscii
+                    && object.values().stream()
+                            .allMatch(value -> String.valueOf(value).chars().allMatch(c -> c < 0x80));
             printer.print("", object);
             printer.checkWritten();
         }
@@ -154,6 +169,12 @@ public final class ExportFile {
                 checkFormat(member(object, FORMAT, Long.class));
                 if (!object.containsKey(COMPLETE)) {
                     return znodeOf(object);
+                }
+                if (!SAMPLE_LETTER.equals(object.getOrDefault(SAMPLE, SAMPLE_LETTER))) {
+                    throw new CharConversionException(
+                            "The letters of " + name + " that are not ASCII were garbled when it"
+                                    + " was saved, as Windows PowerShell's > does. Export again after running"
+                                    + " [Console]::OutputEncoding = [Text.Encoding]::UTF8, or use cmd or PowerShell 7.4.");
                 }
                 if (lines.lines().anyMatch(rest -> !rest.isBlank())) {
                     throw new IllegalArgumentException("more lines follow the end marker");

@@ -98,11 +98,20 @@ class RecoveryToolsTest {
             client.create("/" + i, new byte[1_000_000]);
         }
         run(0, "backup save --data-dir DIR/data DIR/backup.zip");
-        for (String line : List.of("restore backup.zip --to restored", "backup verify backup.zip")) {
+        // The names exhaust the heap of the client's event loop, which must fail the waiting command.
+        for (int batch = 0; batch < 100; batch++) {
+            Transaction creates = client.transaction();
+            for (int i = 0; i < 4_000; i++) {
+                creates = creates.create("/0/" + batch + "-" + i, null);
+            }
+            creates.commit();
+        }
+        String list = "ls /0 --connect " + server.connectString();
+        for (String line : List.of("restore backup.zip --to restored", "backup verify backup.zip", list)) {
             String java =
                     Path.of(System.getProperty("java.home"), "bin", "java").toString();
             List<String> command = new ArrayList<>(
-                    List.of(java, "-Xmx40m", "-cp", System.getProperty("java.class.path"), BatonMain.class.getName()));
+                    List.of(java, "-Xmx24m", "-cp", System.getProperty("java.class.path"), BatonMain.class.getName()));
             command.addAll(List.of(line.split(" ")));
             Process process = new ProcessBuilder(command)
                     .directory(dir.toFile())

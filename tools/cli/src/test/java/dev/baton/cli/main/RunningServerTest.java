@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.ServerSocket;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -682,6 +683,22 @@ class RunningServerTest {
         run(ExitCode.FAILED, "import DIR/e /cut");
         assertThat(err.toString()).contains("Line 605", "truncated");
         assertThat(client.exists("/cut")).isEmpty();
+    }
+
+    /** Windows PowerShell decodes redirected output with the console's code page, and saves it as UTF-16. */
+    @Test
+    void anExportThatPowerShellHasGarbledIsRefused() throws IOException {
+        for (String text : List.of("Rene", "Ren\u00e9")) {
+            client.create("/garbled", text.getBytes(StandardCharsets.UTF_8), CreateOptions.DEFAULT.withOverwrite());
+            byte[] export = run(0, "export /garbled").getBytes(StandardCharsets.UTF_8);
+            Files.writeString(
+                    dir.resolve("ps"), new String(export, Charset.forName("IBM437")), StandardCharsets.UTF_16);
+
+            boolean isAscii = text.equals("Rene");
+            run(isAscii ? 0 : ExitCode.FAILED, "import DIR/ps /imported" + isAscii);
+            assertThat(client.exists("/imported" + isAscii).isPresent()).isEqualTo(isAscii);
+        }
+        assertThat(err.toString()).contains(dir.resolve("ps").toString(), "OutputEncoding");
     }
 
     @Test
