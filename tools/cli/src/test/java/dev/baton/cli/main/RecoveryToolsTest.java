@@ -314,7 +314,8 @@ class RecoveryToolsTest {
         // Only this command shows containers and TTLs. An import may leave a counter higher than it was.
         String written = run(0, "at " + now() + " export /log --from DIR/secured -o ndjson");
         assertThat(written.replaceFirst("\"sequence\":\\d+", "\"sequence\":5"))
-                .isEqualToNormalizingNewlines(released.replaceFirst("}", ",\"format\":1}"));
+                .isEqualToNormalizingNewlines(released.replaceFirst("}", ",\"format\":1}")
+                        .replace("{\"complete\":true", "{\"complete\":true,\"sample\":\"\u00e9\""));
     }
 
     @ParameterizedTest
