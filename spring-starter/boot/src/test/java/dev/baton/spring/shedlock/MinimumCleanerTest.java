@@ -18,9 +18,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -99,7 +100,7 @@ class MinimumCleanerTest {
     @Test
     void keepsTheMinimumOfANewHolder(@ConnectString String servers) {
         write("task", 0);
-        AtomicBoolean acquired = new AtomicBoolean();
+        AtomicReference<SimpleLock> acquired = new AtomicReference<>();
         Thread cleaning = Thread.currentThread();
         RequestListener beforeDeletion = new RequestListener() {
             @Override
@@ -108,7 +109,7 @@ class MinimumCleanerTest {
                     new MinimumCleaner(client, root).clean();
                     acquired.set(new BatonLockProvider(client, root)
                             .lock(task("task", DAY))
-                            .isPresent());
+                            .orElse(null));
                 }
                 return null;
             }
@@ -123,8 +124,9 @@ class MinimumCleanerTest {
             new MinimumCleaner(slow, root).clean();
         }
 
-        assertThat(acquired).isTrue();
+        assertThat(acquired.get()).isNotNull();
         assertThat(minimums()).containsExactly("task#minimum");
+        acquired.get().unlock();
     }
 
     @Test

@@ -207,7 +207,7 @@ class LockCheckTest {
     @Test
     void aClosedClientsLockFailsOnlyItsOwnApplication() {
         try (ConfigurableApplicationContext other =
-                Bank.start(server, store.source(), null, "baton.fence.enabled=false")) {
+                Bank.start(server, store.source(), null, "baton.fence.enabled=false", "baton.close-timeout=100ms")) {
             BatonClient closing = other.getBean(BatonClient.class);
             assertThat(new BatonLockProvider(closing, "/shedlock")
                             .lock(new LockConfiguration(Instant.now(), name, DAY, Duration.ZERO)))
