@@ -57,9 +57,13 @@ public final class ConfigText {
     }
 
     /** An option for a path with a backslash that would silently be lost, as in {@code dataDir=C:\data}. */
-    private static final Pattern WINDOWS_PATH = Pattern.compile("\\s*[\\w.]*(?i:dir|file|path|location)\\s*="
-            + "([^\\\\]++|\\\\[\\\\:=#!\\s]|\\\\u\\p{XDigit}{4})*+" // text and intended escape sequences
-            + "\\\\");
+    private static final Pattern WINDOWS_PATH =
+            Pattern.compile("\\s*[\\w.]*(?i:dir|file|path|location|tls\\.(trust|certificate|key))\\s*="
+                    + "([^\\\\]++|\\\\[\\\\:=#!\\s]|\\\\u\\p{XDigit}{4})*+" // text and intended escape sequences
+                    + "\\\\");
+
+    /** A value that ends with a backslash, as a password can, and so swallows the option on the next line. */
+    private static final Pattern SWALLOWED_OPTION = Pattern.compile("[^,\\s]\\\\\\R[a-z][\\w.]*\\h*=");
 
     private ConfigText() {}
 
@@ -141,7 +145,7 @@ public final class ConfigText {
      * Returns the options of a properties file in line order. An option can span several lines.
      *
      * @throws CharConversionException if an option cannot be decoded
-     * @throws IllegalArgumentException if a line has an invalid escape sequence, an unescaped Windows path, or an
+     * @throws IllegalArgumentException if a line has an invalid escape sequence, an unescaped backslash, or an
      *     invisible character in its key
      */
     public static List<Entry> entries(Path file) throws IOException {
@@ -151,6 +155,11 @@ public final class ConfigText {
             if (WINDOWS_PATH.matcher(option).lookingAt()) {
                 throw new IllegalArgumentException("line " + line + " has a path with backslashes, which are escape"
                         + " characters in this file. Use forward slashes, as in C:/baton/data.");
+            }
+            if (SWALLOWED_OPTION.matcher(option).find()) {
+                throw new IllegalArgumentException(
+                        "line " + line + " ends with a backslash, which joins it with the"
+                                + " option on the next line. Write two backslashes, or indent the next line if it continues the value.");
             }
             Properties read = new Properties();
             read.load(new StringReader(option));

@@ -57,7 +57,7 @@ final class DocumentProperties {
                     .newDecoder()
                     .decode(ByteBuffer.wrap(data))
                     .toString()
-                    .replaceFirst("^\uFEFF", ""); // a byte order mark would become part of the first key
+                    .replaceAll("(?m)^\uFEFF", ""); // a byte order mark would become part of a key
         } catch (CharacterCodingException e) {
             return NOT_UTF_8;
         }

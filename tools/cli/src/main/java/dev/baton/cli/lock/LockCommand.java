@@ -4,8 +4,7 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.Interval;
 import dev.baton.cli.output.Printer;
-import dev.baton.cli.process.ProcessTree;
-import dev.baton.cli.process.Watchdog;
+import dev.baton.cli.process.GuardedCommand;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.lock.LockContext;
@@ -18,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -34,17 +32,6 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Example:", "  baton lock /locks/backup -- ./backup.sh --full"})
 public final class LockCommand implements Callable<Integer> {
-    /** The exit codes of a process that a signal has ended are 128 plus the signal's number. */
-    private static final int SIGNALED_MIN = 129;
-
-    private static final int SIGNALED_MAX = 128 + 64;
-
-    /** How much later than the command this process may notice a signal to both, such as Ctrl-C. */
-    private static final Duration SIGNAL_DELAY = Duration.ofMillis(300);
-
-    /** The part of the session lease that is kept for killing the command. */
-    private static final Duration KILL_TIME = Duration.ofMillis(150);
-
     private final BatonCommand baton;
 
     @Option(
@@ -100,41 +87,10 @@ public final class LockCommand implements Callable<Integer> {
 
     /** Returns only when nothing runs that needs the lock. A signal and the early warning both interrupt it. */
     private int runCommand(LockHandle lock, LockContext lease) throws IOException {
-        // The name is unique rather than the value, so that the marks of nested locks add up.
-        String mark =
-                "BATON_RUN_" + Long.toHexString(ThreadLocalRandom.current().nextLong());
+        lease.onCancel(() -> baton.printNote("May lose the lock " + path + ". Terminating the command."));
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("BATON_FENCING_TOKEN", Long.toString(lock.fencingToken()));
-        builder.environment().put(mark, "1");
-        try (Watchdog watchdog = new Watchdog(mark)) {
-            Process process = builder.start();
-            watchdog.watch(process);
-            ProcessTree tree = new ProcessTree(List.of(process.toHandle()), mark);
-            if (!exitsNormally(process, tree)) {
-                if (lease.isCancelled()) {
-                    baton.printNote("May lose the lock " + path + ". Terminating the command.");
-                }
-                tree.stop(() -> lock.remainingLease().compareTo(KILL_TIME) < 0, baton::printNote);
-            }
-            return process.onExit().join().exitValue();
-        }
-    }
-
-    /** Waits for the command, and returns whether it has ended of its own accord. Then it may leave a daemon behind. */
-    private static boolean exitsNormally(Process process, ProcessTree tree) {
-        try {
-            int code = process.waitFor();
-            if (code >= SIGNALED_MIN && code <= SIGNALED_MAX) {
-                return false;
-            }
-            if (tree.isRunning()) {
-                // A script that traps a signal can exit with any code, before this thread is interrupted.
-                Thread.sleep(SIGNAL_DELAY.toMillis());
-            }
-            return true;
-        } catch (InterruptedException e) {
-            return false;
-        }
+        return GuardedCommand.run(builder, lock::remainingLease, baton::printNote);
     }
 
     private LockHandle acquire(BatonClient client) throws InterruptedException {

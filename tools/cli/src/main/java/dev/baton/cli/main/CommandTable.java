@@ -60,6 +60,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The table of all commands, in the order in which the help lists them. */
 final class CommandTable implements Commands {
+    private static final int ENDED_BY_SIGINT = 128 + 2;
+
     private final Map<String, Function<BatonCommand, Object>> all = new LinkedHashMap<>();
     private final List<Group> groups = new ArrayList<>();
     private final PrintWriter out;
@@ -78,7 +80,7 @@ final class CommandTable implements Commands {
         add("metrics", MetricsCommand::new);
         add("sessions", SessionsCommand::new);
         group("Browse and edit znodes");
-        add("shell", baton -> new ShellCommand(baton, this));
+        add("shell", baton -> new ShellCommand(baton, this, () -> System.exit(ENDED_BY_SIGINT)));
         add("ls", Reads.Ls::new);
         add("get", Reads.Get::new);
         add("stat", Reads.StatOf::new);

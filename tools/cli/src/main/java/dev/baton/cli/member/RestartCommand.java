@@ -189,9 +189,12 @@ public final class RestartCommand implements Callable<Integer> {
     private void execute(MemberState member) throws InterruptedException, IOException {
         Process process =
                 new ProcessBuilder("sh", "-c", commandOf(member)).inheritIO().start();
+        // Without a mark, because a daemon that the command has left behind may be the restarted server.
+        Runnable stop = () ->
+                new ProcessTree(List.of(process.toHandle()), /* mark= */ null).stop(() -> false, baton::printNote);
+        Runtime.getRuntime().addShutdownHook(new Thread(stop, "baton-restart-signal"));
         if (!process.waitFor(maxWait.toMillis(), TimeUnit.MILLISECONDS)) {
-            // Without a mark, because a daemon that the command has left behind may be the restarted server.
-            new ProcessTree(List.of(process.toHandle()), /* mark= */ null).stop(() -> false, baton::printNote);
+            stop.run();
             throw stopped(
                     "The command for " + member.address() + " did not finish within " + maxWait.toSeconds() + " s.");
         }

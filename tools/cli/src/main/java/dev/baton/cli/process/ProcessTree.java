@@ -35,12 +35,18 @@ public final class ProcessTree {
     }
 
     /** Looks for new processes, and returns whether any process of the tree still runs. */
-    public boolean isRunning() {
+    boolean isRunning() {
         if (mark != null) {
             ProcessHandle.allProcesses()
                     .filter(process -> procFile(process, "environ").contains(mark + "="))
                     .forEach(members::add);
         }
+        addDescendants();
+        return !members.isEmpty();
+    }
+
+    /** Adds the descendants of the known processes, and forgets those that have exited. */
+    void addDescendants() {
         // A zombie counts as alive, and stays forever in a container whose first process does not collect it.
         members.removeIf(
                 process -> !process.isAlive() || procFile(process, "status").contains("\nState:\tZ"));
@@ -49,7 +55,16 @@ public final class ProcessTree {
                 member.descendants().forEach(members::add);
             }
         }
-        return !members.isEmpty();
+    }
+
+    List<ProcessHandle> members() {
+        return List.copyOf(members);
+    }
+
+    /** Waits for up to five seconds until all processes have exited. An interrupt does not end the wait. */
+    void awaitExit(BooleanSupplier isUrgent) {
+        long startNanos = System.nanoTime();
+        pollWhile(() -> isRunning() && System.nanoTime() - startNanos < GRACE.toNanos() && !isUrgent.getAsBoolean());
     }
 
     /**
@@ -60,22 +75,29 @@ public final class ProcessTree {
      * @param notes receives a message if some of them survive
      */
     public void stop(BooleanSupplier isUrgent, Consumer<String> notes) {
-        long startNanos = System.nanoTime();
         if (isRunning()) {
             members.forEach(ProcessHandle::destroy);
         }
+        awaitExit(isUrgent);
+        long startNanos = System.nanoTime();
+        pollWhile(() -> kill() && System.nanoTime() - startNanos < GRACE.toNanos());
+        if (!members.isEmpty()) {
+            notes.accept("Waiting for the processes " + members + ", which cannot be killed. They may belong to"
+                    + " another user, or wait for a disk.");
+            pollWhile(this::kill);
+        }
+    }
+
+    /** Kills the processes, and returns whether there were any. */
+    private boolean kill() {
+        boolean running = isRunning();
+        members.forEach(ProcessHandle::destroyForcibly);
+        return running;
+    }
+
+    private static void pollWhile(BooleanSupplier condition) {
         boolean interrupted = false;
-        boolean reported = false;
-        while (isRunning()) {
-            long waitedNanos = System.nanoTime() - startNanos;
-            if (waitedNanos > GRACE.toNanos() || isUrgent.getAsBoolean()) {
-                members.forEach(ProcessHandle::destroyForcibly);
-            }
-            if (waitedNanos > 2 * GRACE.toNanos() && !reported) {
-                reported = true;
-                notes.accept("Waiting for the processes " + members + ", which cannot be killed. They may belong to"
-                        + " another user, or wait for a disk.");
-            }
+        while (condition.getAsBoolean()) {
             interrupted |= Thread.interrupted();
             LockSupport.parkNanos(POLL.toNanos());
         }

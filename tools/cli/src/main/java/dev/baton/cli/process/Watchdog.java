@@ -7,58 +7,104 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Scanner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kills a {@link ProcessTree} if this process dies, even by {@code kill -9}. A shell waits on a pipe from this process,
- * and runs {@link #main} when the pipe closes. Does nothing on Windows, which has no such shell.
+ * A second JVM that kills a {@link ProcessTree} if this one dies or is suspended, as by {@code kill -9} or Ctrl-Z. It
+ * reads lines from a pipe, each with the milliseconds to wait for the next line and the IDs of the tree's processes.
+ * Does nothing on Windows.
  */
 public final class Watchdog implements AutoCloseable {
-    private static final Path SHELL = Path.of("/bin/sh");
+    static final String SHELL = "/bin/sh";
 
-    /** Takes its values from variables, because {@code pkill -f baton} would match them in the arguments. */
-    private static final String SCRIPT =
-            "trap '' HUP INT QUIT TERM; read -r pid; read -r end; exec \"$JAVA\" \"$MAIN\" \"$MARK\" $pid";
+    private static final String DISMISSED = "dismissed";
+
+    /**
+     * The pause spares a short command the second JVM. The second attempt is for {@code pkill java}. The values come from
+     * variables, so that {@code pkill -f baton} does not match the shell.
+     */
+    private static final String WATCH = """
+            trap '' HUP INT QUIT TERM TSTP
+            sleep 1
+            watch() { "$JAVA" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "$MAIN" "$MARK"; }
+            watch || watch""";
+
+    /** Leaves the process group if the system has the program for that, because SIGKILL may go to the whole group. */
+    private static final String DETACH = "exec $(command -v setsid) /bin/sh -c \"$WATCH\"";
 
     private final @Nullable Process shell;
 
     /** Starts to watch the processes that have, or will have, the environment variable {@code mark}. */
-    public Watchdog(String mark) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(SHELL.toString(), "-c", SCRIPT)
+    Watchdog(String mark) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(SHELL, "-c", DETACH)
                 .redirectOutput(Redirect.DISCARD)
                 .redirectError(Redirect.DISCARD);
         Map<String, String> variables = builder.environment();
+        variables.put("WATCH", WATCH);
         variables.put("JAVA", RunningJvm.program().toString());
         variables.put("CLASSPATH", RunningJvm.classPath());
         variables.put("MAIN", Watchdog.class.getName());
         variables.put("MARK", mark);
-        shell = Files.isExecutable(SHELL) ? builder.start() : null;
+        shell = hasShell() ? builder.start() : null;
     }
 
-    /** Names the root of the tree. */
-    public void watch(Process root) {
-        if (shell != null) {
-            new PrintStream(shell.getOutputStream(), /* autoFlush= */ true, StandardCharsets.US_ASCII)
-                    .println(root.pid());
-        }
+    static boolean hasShell() {
+        return Files.isExecutable(Path.of(SHELL));
+    }
+
+    /** Lets the tree run for the given time, unless this process dies first. */
+    void allow(ProcessTree tree, Duration time) {
+        send(tree.members().stream()
+                .map(member -> " " + member.pid())
+                .collect(Collectors.joining("", Long.toString(time.toMillis()), "")));
     }
 
     /** Stops watching, and leaves the tree as it is. */
     @Override
     public void close() {
+        send(DISMISSED);
         if (shell != null) {
             shell.destroyForcibly();
         }
     }
 
-    /** Kills the tree with the given mark and, if it is known, the given process ID of its root. */
+    private void send(String line) {
+        if (shell != null) {
+            new PrintStream(shell.getOutputStream(), /* autoFlush= */ true, StandardCharsets.US_ASCII).println(line);
+        }
+    }
+
+    /** Runs the watchdog for the tree whose mark is the only argument. */
     public static void main(String[] args) {
-        List<ProcessHandle> roots = Arrays.stream(args, 1, args.length)
-                .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
-                .toList();
-        new ProcessTree(roots, args[0]).stop(() -> true, note -> {});
+        Scanner pipe = new Scanner(System.in, StandardCharsets.US_ASCII);
+        List<ProcessHandle> members = List.of();
+        for (String line = next(pipe, Integer.MAX_VALUE); !line.isEmpty(); ) {
+            if (line.equals(DISMISSED)) {
+                return;
+            }
+            long[] numbers =
+                    Arrays.stream(line.split(" ")).mapToLong(Long::parseLong).toArray();
+            members = Arrays.stream(numbers, 1, numbers.length)
+                    .boxed()
+                    .flatMap(pid -> ProcessHandle.of(pid).stream())
+                    .toList();
+            line = next(pipe, numbers[0]);
+        }
+        new ProcessTree(members, args[0]).stop(() -> true, note -> {});
+    }
+
+    /** Returns the next line, or an empty one if the pipe closes or the time runs out. */
+    private static String next(Scanner pipe, long millis) {
+        return CompletableFuture.supplyAsync(() -> pipe.hasNextLine() ? pipe.nextLine() : "")
+                .completeOnTimeout("", millis, TimeUnit.MILLISECONDS)
+                .join();
     }
 }

@@ -138,7 +138,8 @@ final class SettingsFile {
     }
 
     private static String textOf(Path file) throws IOException {
-        return ConfigText.read(file, COMMENT).replace(ConfigText.UNDECODABLE, UNDECODABLE);
+        // Joining two files leaves a byte order mark at the start of a line.
+        return ConfigText.read(file, COMMENT).replace("\n\uFEFF", "\n").replace(ConfigText.UNDECODABLE, UNDECODABLE);
     }
 
     private void readYaml(Path file) throws IOException {

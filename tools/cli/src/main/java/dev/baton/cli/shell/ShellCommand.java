@@ -37,10 +37,17 @@ import picocli.CommandLine.Command;
 public final class ShellCommand implements Callable<Integer> {
     private final BatonCommand baton;
     private final Commands commands;
+    private final Runnable exit;
 
-    public ShellCommand(BatonCommand baton, Commands commands) {
+    /**
+     * Creates the shell.
+     *
+     * @param exit ends the process after Ctrl-C during a command
+     */
+    public ShellCommand(BatonCommand baton, Commands commands, Runnable exit) {
         this.baton = baton;
         this.commands = commands;
+        this.exit = exit;
     }
 
     @Override
@@ -74,6 +81,8 @@ public final class ShellCommand implements Callable<Integer> {
         Files.createDirectories(history.getParent());
         Completions completions = new Completions(baton, commands);
         try (Terminal terminal = TerminalBuilder.builder().name("baton").build()) {
+            // JLine's default for Ctrl-C during a command would end the process without its shutdown hooks.
+            terminal.handle(Terminal.Signal.INT, signal -> exit.run());
             LineReader reader = reader(
                     terminal,
                     history,

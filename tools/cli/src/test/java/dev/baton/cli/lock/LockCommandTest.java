@@ -7,6 +7,7 @@ import dev.baton.cli.ExitCode;
 import dev.baton.cli.config.RunningJvm;
 import dev.baton.cli.config.Settings;
 import dev.baton.cli.main.BatonMain;
+import dev.baton.cli.process.Watchdog;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -138,6 +140,47 @@ class LockCommandTest {
         assertThat(dir.resolve("clean")).exists();
     }
 
+    /** The script's trap runs once for each signal, and a second signal would also end its {@code sleep}. */
+    @Test
+    @Tag("extended")
+    void aScriptMayCleanUpAfterASignalToTheProcessGroup() throws Exception {
+        Process baton = launch("trap 'sleep 1 && touch \"$0/clean\"; exit' TERM; " + PROGRAM);
+        ProcessHandle program = program();
+
+        kill("TERM", "-" + baton.pid());
+
+        assertStoppedForNextHolder(program);
+        assertThat(dir.resolve("clean")).exists();
+    }
+
+    /** Supervisors kill a whole group, and Ctrl-Z stops one. Programs such as {@code timeout} leave that group. */
+    @ParameterizedTest
+    @ValueSource(strings = {"KILL", "STOP"})
+    @Tag("extended")
+    void aProgramOutsideTheProcessGroupDoesNotOutliveTheLock(String signal) throws Exception {
+        Process baton = launch("setsid " + PROGRAM + "; true");
+        ProcessHandle program = program();
+        baton.descendants().forEach(processes::add);
+
+        kill(signal, "-" + baton.pid());
+
+        assertStoppedForNextHolder(program);
+    }
+
+    @Test
+    @Tag("extended")
+    void theWatchdogSparesACommandThatRunsForSeveralLeasesAndItsDaemon() throws Exception {
+        Process baton = launch(PROGRAM + " & sleep 25; exit 3");
+        ProcessHandle daemon = program();
+        await().atMost(PATIENCE).until(() -> watchdog(baton).isPresent());
+        ProcessHandle watchdog = watchdog(baton).orElseThrow();
+
+        assertThat(baton.waitFor()).isEqualTo(3);
+
+        await().atMost(PATIENCE).until(() -> !isRunning(watchdog));
+        assertThat(isRunning(daemon)).isTrue();
+    }
+
     @Test
     @Tag("extended")
     void aSignalDuringTheWaitGivesUpThePlaceInTheQueue() throws Exception {
@@ -187,6 +230,12 @@ class LockCommandTest {
                 .start();
         processes.add(baton.toHandle());
         return baton;
+    }
+
+    private static Optional<ProcessHandle> watchdog(Process baton) {
+        return baton.descendants()
+                .filter(process -> process.info().commandLine().orElse("").contains(Watchdog.class.getName()))
+                .findFirst();
     }
 
     private static void kill(String signal, String target) throws Exception {

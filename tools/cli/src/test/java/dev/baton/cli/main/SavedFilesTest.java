@@ -334,6 +334,24 @@ class SavedFilesTest {
     }
 
     @Test
+    void aByteOrderMarkBetweenJoinedFilesIsNotPartOfASetting() throws Exception {
+        assertThat(kind("shop.properties").read("a=1\n\uFEFFb=2\n".getBytes(UTF_8)))
+                .isEqualTo("{a=1, b=2}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "4lw.commands.whitelist=ruok,\\\nstat",
+                "tickTime=7\\\n  00",
+                "sessionSecret=0123456789abcdef\\\\\ninitLimit=9"
+            })
+    void anIntendedBackslashAtTheEndOfALineIsAccepted(String lines) throws Exception {
+        assertThat(kind("zoo.cfg").read(("dataDir=/srv/baton\n" + lines + "\n").getBytes(UTF_8)))
+                .startsWith("/srv/baton ");
+    }
+
+    @Test
     void aMistypedLineDoesNotRemoveAMember() throws Exception {
         baton(Map.of(), "reconfig", "-members", voter + "," + observer);
         String before = client.getConfig(null).text();
@@ -354,7 +372,15 @@ class SavedFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"TLS=true", "tsl=true", "tls", "open-sesame"})
+    @ValueSource(
+            strings = {
+                "TLS=true",
+                "tsl=true",
+                "tls",
+                "open-sesame",
+                "tls.password=open-sesame\\\ntls=true",
+                "tls.trust=C:\\certs\\ca.pem"
+            })
     void aLineThatIsNotUnderstoodStopsEveryCommandButHelp(String line) throws IOException {
         Path file = Files.writeString(dir.resolve("config"), "auth=digest:ops:secret\n" + line + "\n");
         Map<String, String> config = Map.of("BATON_CONFIG", file.toString());
