@@ -140,11 +140,11 @@ class LockCommandTest {
         assertThat(dir.resolve("clean")).exists();
     }
 
-    /** The script's trap runs once for each signal, and a second signal would also end its {@code sleep}. */
+    /** A second signal would end the cleanup. */
     @Test
     @Tag("extended")
     void aScriptMayCleanUpAfterASignalToTheProcessGroup() throws Exception {
-        Process baton = launch("trap 'sleep 1 && touch \"$0/clean\"; exit' TERM; " + PROGRAM);
+        Process baton = launch("trap 'trap - TERM; sleep 1 && touch \"$0/clean\"; exit' TERM; " + PROGRAM);
         ProcessHandle program = program();
 
         kill("TERM", "-" + baton.pid());
