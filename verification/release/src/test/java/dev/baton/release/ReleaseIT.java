@@ -431,7 +431,10 @@ class ReleaseIT {
         Files.writeString(next.resolve("CHANGELOG.md"), "## 99.0.0\n\n## " + version + "\n");
         Path spring = next.resolve("spring-starter/boot/src/main/java/dev/baton/spring");
         Path recipes = next.resolve("recipes/src/main/java/dev/baton/recipes");
-        edit(spring.resolve("job/BatonJobProperties.java"), "boolean enabled)", "boolean enabled, int added)");
+        edit(
+                spring.resolve("job/BatonJobProperties.java"),
+                "record BatonJobProperties(",
+                "record BatonJobProperties(int added, ");
         edit(spring.resolve("autoconfigure/BatonProperties.java"), "record Backoff(", "record Backoff(int added, ");
         edit(recipes.resolve("queue/QueueStatus.java"), "record QueueStatus(", "record QueueStatus(int added, ");
         edit(recipes.resolve("queue/QueueStatus.java"), "new QueueStatus(", "new QueueStatus(0, ");
