@@ -87,6 +87,9 @@ sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect {
 
     boolean isMissingTable(SQLException failure);
 
+    /** Recognizes a statement that the database does not understand or allow, however often it is sent. */
+    boolean isRefusal(SQLException failure);
+
     /** Recognizes a script that has failed because other sessions are using or changing its tables. */
     default boolean isBusy(SQLException failure) {
         return isLockTimeout(failure);
@@ -142,6 +145,22 @@ sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect {
 
     /** Returns the database's locks, as seen through one connection. */
     DatabaseLocks locks(Connection connection, DatabaseId database) throws SQLException;
+
+    // The outbox
+
+    /** Describes the versions and the settings with which a relay works, for a message. */
+    String needsOfRelay();
+
+    /** Refuses a compatible database that accepts {@code SKIP LOCKED}, but does not obey it. */
+    default void requireSkipLocked(Connection connection) throws SQLException {}
+
+    /**
+     * Refuses a text that a column cannot hold, although it has no more characters than the column's length.
+     *
+     * @param name what the text is, for the message
+     * @throws IllegalArgumentException instead of an error of the database, which would abort the transaction
+     */
+    default void requireStorable(Connection connection, String name, String text, int length) throws SQLException {}
 
     // Tasks
 

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The SQL and the errors of H2. */
 final class H2Dialect implements Dialect {
     private static final String DUPLICATE_KEY = "23505";
+    private static final String NO_PRIVILEGE = "90096";
     private static final String TABLE_EXISTS = "42S01";
 
     @Override
@@ -55,6 +56,11 @@ final class H2Dialect implements Dialect {
     @Override
     public boolean isMissingTable(SQLException failure) {
         return Table.hasState(failure, "42S02", "42S03", "42S04");
+    }
+
+    @Override
+    public boolean isRefusal(SQLException failure) {
+        return Table.isAccessError(failure) || Table.hasState(failure, NO_PRIVILEGE, "HYC00"); // not supported
     }
 
     @Override
@@ -113,6 +119,11 @@ final class H2Dialect implements Dialect {
     @Override
     public DatabaseLocks locks(Connection connection, DatabaseId database) throws SQLException {
         throw new SQLFeatureNotSupportedException("H2 has no advisory locks");
+    }
+
+    @Override
+    public String needsOfRelay() {
+        return "H2 2.2 or later, in a mode that has LIMIT, unlike MSSQLServer and Oracle";
     }
 
     @Override

@@ -8,16 +8,17 @@ import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.InternalApi;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueOptions;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A transactional outbox: adds an item to a {@link WorkQueue} if and only if a database transaction commits. The
@@ -45,16 +46,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The supported databases are those of {@link JdbcFence}. Instances are thread-safe.
  */
 public final class JdbcOutbox {
-    /** The {@code retry_at} of a row that has never failed, which sorts before all retries. */
-    static final long NEW_ROW = 0;
+    /** The length of the columns for a path and a key. */
+    static final int TEXT_COLUMN_LENGTH = 500;
 
-    /** The {@code retry_at} of a task that has just fallen due, and should wait for no backlog. */
-    static final long AHEAD_OF_NEW_ROWS = -1;
-
-    /** The columns that an INSERT sets. */
-    static final String COLUMNS = "(chroot, queue_path, payload, trace_context, created_at, retry_at)";
-
-    private static final int PATH_COLUMN_LENGTH = 500;
+    private static final Pattern MARK = Pattern.compile("[a-z0-9-]{0,32}");
     private static final int TRACE_COLUMN_LENGTH = 512;
 
     /** More than a queue needs of a frame besides the item, so that an item that is too large fails before the commit. */
@@ -62,31 +57,24 @@ public final class JdbcOutbox {
 
     // also used by the relay
     final BatonClient client;
-    final DataSource database;
-    final Table table;
     final Duration pollInterval;
     final Function<String, WorkQueueOptions<? super byte[]>> queueOptions;
+    final BiConsumer<String, WorkQueue<?>> queueObserver;
 
-    /** Stored in each row, because a relay with another chroot or namespace would put the item in the wrong place. */
-    final String chroot;
-
-    /** The relay that was started last, which knows where the table is. Shared by the outboxes of one table. */
-    private final AtomicReference<@Nullable OutboxRelay> relay;
+    /** Shared by the outboxes with the same table and mark, so that all of them follow the relay of any. */
+    final OutboxLocator locator;
 
     private JdbcOutbox(
             BatonClient client,
-            DataSource database,
-            Table table,
+            OutboxLocator locator,
             Duration pollInterval,
             Function<String, WorkQueueOptions<? super byte[]>> queueOptions,
-            AtomicReference<@Nullable OutboxRelay> relay) {
-        this.relay = relay;
-        this.client = Objects.requireNonNull(client, "client");
-        this.database = Objects.requireNonNull(database, "database");
-        this.table = table;
+            BiConsumer<String, WorkQueue<?>> queueObserver) {
+        this.client = client;
+        this.locator = locator;
         this.pollInterval = pollInterval;
         this.queueOptions = Objects.requireNonNull(queueOptions, "queueOptions");
-        this.chroot = RecipeContext.of(client).serverPath("/");
+        this.queueObserver = Objects.requireNonNull(queueObserver, "queueObserver");
     }
 
     /**
@@ -94,13 +82,18 @@ public final class JdbcOutbox {
      * the ensemble.
      */
     public static JdbcOutbox on(BatonClient client, DataSource database) {
+        OutboxTable table = new OutboxTable(Table.of("outbox"), chrootOf(Objects.requireNonNull(client, "client")));
         return new JdbcOutbox(
                 client,
-                database,
-                Table.of("outbox"),
+                new OutboxLocator(Objects.requireNonNull(database, "database"), table),
                 Duration.ofSeconds(1),
                 path -> WorkQueueOptions.DEFAULT,
-                new AtomicReference<>());
+                (path, queue) -> {});
+    }
+
+    /** Each row stores this, because a relay with another chroot or namespace would put the item in the wrong place. */
+    private static String chrootOf(BatonClient client) {
+        return RecipeContext.of(client).serverPath("/");
     }
 
     /**
@@ -111,8 +104,28 @@ public final class JdbcOutbox {
      * @throws IllegalArgumentException if the name has any other form
      */
     public JdbcOutbox withTable(String name) {
-        return new JdbcOutbox(
-                client, database, table.withName(name), pollInterval, queueOptions, new AtomicReference<>());
+        return with(new OutboxTable(mainTable().withName(name), locator.named.chroot()));
+    }
+
+    /**
+     * Returns an outbox that marks its rows, for a client of a temporary server such as {@code EmbeddedBaton}. Relays,
+     * keys and the status then cover only the rows with the same mark, so that such an instance can share a database
+     * without taking the items of the others.
+     *
+     * @param mark up to 32 lower-case letters, digits and hyphens; empty for none, which is the default
+     * @throws IllegalArgumentException if the mark has any other form
+     */
+    public JdbcOutbox withMark(String mark) {
+        if (!MARK.matcher(mark).matches()) {
+            throw new IllegalArgumentException(
+                    "invalid mark '" + mark + "': expected up to 32 lower-case letters, digits and hyphens");
+        }
+        return with(new OutboxTable(mainTable(), (mark.isEmpty() ? "" : mark + ":") + chrootOf(client)));
+    }
+
+    private JdbcOutbox with(OutboxTable table) {
+        OutboxLocator other = new OutboxLocator(locator.database, table);
+        return new JdbcOutbox(client, other, pollInterval, queueOptions, queueObserver);
     }
 
     /**
@@ -123,7 +136,7 @@ public final class JdbcOutbox {
      */
     public JdbcOutbox withPollInterval(Duration interval) {
         Arguments.between("pollInterval", interval, Duration.ofMillis(10), Duration.ofDays(1));
-        return new JdbcOutbox(client, database, table, interval, queueOptions, relay);
+        return new JdbcOutbox(client, locator, interval, queueOptions, queueObserver);
     }
 
     /**
@@ -133,17 +146,31 @@ public final class JdbcOutbox {
      * @param options returns the options for a queue's path; called on the relay's thread
      */
     public JdbcOutbox withQueueOptions(Function<String, WorkQueueOptions<? super byte[]>> options) {
-        return new JdbcOutbox(client, database, table, pollInterval, options, relay);
+        return new JdbcOutbox(client, locator, pollInterval, options, queueObserver);
+    }
+
+    /**
+     * Returns an outbox whose relay reports the queues that it feeds, for example to give each of them its {@code
+     * QueueMetrics}.
+     *
+     * @param observer gets the path and the queue before the first put, and possibly again; called on the relay's thread
+     */
+    public JdbcOutbox withQueueObserver(BiConsumer<String, WorkQueue<?>> observer) {
+        return new JdbcOutbox(client, locator, pollInterval, queueOptions, observer);
+    }
+
+    private Table mainTable() {
+        return locator.named.table();
     }
 
     /** Returns the name of the table. */
     public String table() {
-        return table.name();
+        return mainTable().name();
     }
 
     /** Returns the name of the table in which tasks and delayed items wait. */
     public String taskTable() {
-        return new TaskTable(table, chroot).table().name();
+        return locator.named.tasks().table().name();
     }
 
     /**
@@ -157,7 +184,7 @@ public final class JdbcOutbox {
      * @throws OutdatedTableException if the tables need any other step, or if a step has failed
      */
     public void createTables() throws SQLException {
-        Schema.ofOutbox(table).create(database);
+        Schema.ofOutbox(mainTable()).create(locator.database);
     }
 
     /**
@@ -167,12 +194,24 @@ public final class JdbcOutbox {
      */
     @InternalApi
     public void checkVersion(boolean upgrade) throws SQLException {
-        Schema schema = Schema.ofOutbox(table);
+        Schema schema = Schema.ofOutbox(mainTable());
         if (upgrade) {
-            schema.upgrade(database);
+            schema.upgrade(locator.database);
         } else {
-            Table.inTransaction(database, schema::check);
+            Table.inTransaction(locator.database, schema::check);
         }
+    }
+
+    /** Runs the statements of a relay on no row, on this thread, and throws if the database refuses one. */
+    @InternalApi
+    public void checkRelay() throws SQLException {
+        Table.inTransaction(locator.database, connection -> OutboxLocation.find(connection, locator.named));
+    }
+
+    /** Announces a relay, so that the calls before its start are checked against its database too. */
+    @InternalApi
+    public void expectRelay() {
+        locator.expectRelay();
     }
 
     /**
@@ -184,7 +223,8 @@ public final class JdbcOutbox {
      * @param item the item as the queue's codec encodes it
      * @throws RequestTooLargeException unless the item is 8 KiB smaller than the client's {@code maxFrameBytes}
      * @throws IllegalStateException if the connection leads to another database than the relay's. To tell that from a
-     *     failover, the call waits up to five seconds for the relay to look again
+     *     failover, the call waits up to five seconds for a second connection. Without one, it fails only if the data
+     *     source is known to be a router
      */
     public void put(Connection connection, String queue, byte[] item) throws SQLException {
         put(connection, queue, item, Duration.ZERO, "");
@@ -200,19 +240,11 @@ public final class JdbcOutbox {
             throws SQLException {
         checkItem(queue, item);
         if (Arguments.notNegative("delay", delay).isZero()) {
-            Table target = tableFor(connection, queue);
-            target.execute(
-                    connection,
-                    "INSERT INTO " + target + " " + COLUMNS + " VALUES (?, ?, ?, ?, ?, ?)",
-                    chroot,
-                    queue,
-                    item,
-                    storable(traceContext),
-                    System.currentTimeMillis(),
-                    NEW_ROW);
+            tableFor(connection, queue, TaskTable.NO_KEY).insert(connection, queue, item, storable(traceContext));
         } else {
             Instant time = Instant.now().plusNanos(TimeUnit.NANOSECONDS.convert(delay)); // saturates at 292 years
-            tasksFor(connection, queue)
+            tableFor(connection, queue, TaskTable.NO_KEY)
+                    .tasks()
                     .schedule(connection, queue, TaskTable.NO_KEY, item, storable(traceContext), time);
         }
     }
@@ -229,8 +261,8 @@ public final class JdbcOutbox {
      *
      * @param key identifies the task in its queue, and is compared exactly
      * @param time when the task is due; a time in the past means now
-     * @throws IllegalArgumentException if the key is empty, is longer than 500 characters, or contains U+0000. The
-     *     transaction remains usable
+     * @throws IllegalArgumentException if the key is empty, is longer than 500 characters, or contains U+0000, or if
+     *     the encoding of a PostgreSQL database cannot hold it. The transaction remains usable
      */
     public void schedule(Connection connection, String queue, String key, byte[] item, Instant time)
             throws SQLException {
@@ -243,7 +275,7 @@ public final class JdbcOutbox {
             throws SQLException {
         checkItem(queue, item);
         TaskTable.checkKey(key);
-        tasksFor(connection, queue).schedule(connection, queue, key, item, storable(traceContext), time);
+        tableFor(connection, queue, key).tasks().schedule(connection, queue, key, item, storable(traceContext), time);
     }
 
     /**
@@ -256,12 +288,12 @@ public final class JdbcOutbox {
     public boolean cancel(Connection connection, String queue, String key) throws SQLException {
         checkPath(queue);
         TaskTable.checkKey(key);
-        return tasksFor(connection, queue).cancel(connection, queue, key);
+        return locator.forProducer(connection, queue).tasks().cancel(connection, queue, key);
     }
 
     /** Checks the length here, because MySQL would truncate the path unless it is in strict mode. */
     private static void checkPath(String queue) {
-        Arguments.between("the length of the path", Arguments.path(queue).length(), 1, PATH_COLUMN_LENGTH);
+        Arguments.between("the length of the path", Arguments.path(queue).length(), 1, TEXT_COLUMN_LENGTH);
     }
 
     private void checkItem(String queue, byte[] item) {
@@ -274,33 +306,34 @@ public final class JdbcOutbox {
     }
 
     private static String storable(String traceContext) {
-        return traceContext.length() > TRACE_COLUMN_LENGTH ? "" : traceContext; // the queue would omit it too
+        // The queue would omit a longer one too.
+        return traceContext.getBytes(StandardCharsets.UTF_8).length > TRACE_COLUMN_LENGTH ? "" : traceContext;
     }
 
-    private Table tableFor(Connection connection, String queue) throws SQLException {
-        OutboxRelay started = relay.get();
-        return started == null ? table : started.tableFor(connection, queue);
-    }
-
-    private TaskTable tasksFor(Connection connection, String queue) throws SQLException {
-        return new TaskTable(tableFor(connection, queue), chroot);
+    /** Returns the table into which a connection must write a row with the given texts. */
+    private OutboxTable tableFor(Connection connection, String queue, String key) throws SQLException {
+        Dialect dialect = Dialect.of(connection);
+        dialect.requireStorable(connection, "path", queue, TEXT_COLUMN_LENGTH);
+        dialect.requireStorable(connection, "key", key, TEXT_COLUMN_LENGTH);
+        return locator.forProducer(connection, queue);
     }
 
     /**
-     * Starts a relay, and waits up to five seconds until it has looked for the table. Run one in each instance of the
+     * Starts a relay, after waiting up to five seconds for a check of its statements. Run one in each instance of the
      * application, and close it before the client and the pool.
      *
-     * @throws IllegalStateException if the tables need an upgrade; the message names the script. A relay that reaches
-     *     its database only later logs that instead, and moves no row until the script has run
+     * @throws IllegalStateException if the tables need an upgrade, or if the database refuses a statement, for example
+     *     for lack of a privilege; the message names the remedy. A relay that reaches its database or finds its tables
+     *     only later logs that instead, and moves no row until the cause is gone
      */
     public OutboxRelay startRelay() {
-        OutboxRelay started = OutboxRelay.start(this);
-        relay.set(started);
-        return started;
+        locator.expectRelay();
+        locator.requireUsable();
+        return OutboxRelay.start(this);
     }
 
     @Override
     public String toString() {
-        return "JdbcOutbox[" + table + "]";
+        return "JdbcOutbox[" + table() + "]";
     }
 }

@@ -16,6 +16,7 @@ final class MySqlDialect implements Dialect {
     private static final int DUPLICATE_COLUMN = 1060;
     private static final int DUPLICATE_INDEX = 1061;
     private static final int LOCK_WAIT_TIMEOUT = 1205;
+    private static final int NEEDS_ROW_LOGGING = 1665;
     private static final int MARIADB_STATEMENT_TIMEOUT = 1969;
     private static final int MYSQL_STATEMENT_TIMEOUT = 3024;
 
@@ -96,6 +97,11 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
+    public boolean isRefusal(SQLException failure) {
+        return Table.isAccessError(failure) || failure.getErrorCode() == NEEDS_ROW_LOGGING;
+    }
+
+    @Override
     public String scriptName() {
         return "mysql";
     }
@@ -160,6 +166,21 @@ final class MySqlDialect implements Dialect {
     @Override
     public DatabaseLocks locks(Connection connection, DatabaseId database) throws SQLException {
         return MySqlLocks.of(connection, database);
+    }
+
+    @Override
+    public String needsOfRelay() {
+        return "MySQL 8.0 or MariaDB 10.6 or later, with binlog_format ROW or MIXED";
+    }
+
+    @Override
+    public void requireSkipLocked(Connection connection) throws SQLException {
+        String comment = Table.of("none").query(connection, "SELECT @@version_comment", row -> row.getString(1)).get(0);
+        String version = connection.getMetaData().getDatabaseProductVersion() + " (" + comment + ")";
+        if (version.contains("TiDB") || version.contains("Dolt")) {
+            throw new SQLFeatureNotSupportedException("the database " + version + " locks no rows with SKIP LOCKED, so"
+                    + " relays would deliver the same items, and cancelled tasks too. Use " + needsOfRelay());
+        }
     }
 
     @Override

@@ -2,8 +2,7 @@ package dev.baton.bindings.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.sql.SQLFeatureNotSupportedException;
 
 /**
  * The database and the schema in which a relay has found its table. In an application with several tenants, the
@@ -11,24 +10,46 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class OutboxLocation {
     /** The table, qualified with its schema. */
-    final Table table;
+    final OutboxTable outbox;
+
+    /** Whether a producer has reached another database while the relay was known to be here. */
+    volatile boolean routed;
 
     private final DatabaseId database;
 
-    /** The databases that producers have reached while the relay was known to be here. */
-    private final Set<DatabaseId> foreign = ConcurrentHashMap.newKeySet();
-
-    private OutboxLocation(Table table, DatabaseId database) {
-        this.table = table;
+    private OutboxLocation(OutboxTable outbox, DatabaseId database) {
+        this.outbox = outbox;
         this.database = database;
     }
 
-    /** Finds the table that a name refers to on a connection, and checks its version. */
-    static OutboxLocation find(Connection connection, Table table) throws SQLException {
-        OutboxLocation location =
-                new OutboxLocation(qualify(connection, table), withoutCatalog(DatabaseId.query(connection)));
-        Schema.ofOutbox(table).check(connection); // only now, because a missing table passes
-        return location;
+    /**
+     * Finds the table that a name refers to on a connection, and checks that a relay can use it.
+     *
+     * @throws OutdatedTableException if the tables need an upgrade
+     * @throws SQLFeatureNotSupportedException if the database refuses a relay's statements, and would do so again
+     */
+    static OutboxLocation find(Connection connection, OutboxTable named) throws SQLException {
+        Dialect dialect = Dialect.of(connection);
+        Table table = named.table();
+        try {
+            dialect.requireSkipLocked(connection);
+            OutboxTable outbox = new OutboxTable(qualify(connection, table), named.chroot());
+            DatabaseId database = withoutCatalog(DatabaseId.query(connection));
+            Table.inTransaction(connection, Schema.ofOutbox(table)::check); // only now, because a missing table passes
+            dialect.atReadCommitted(connection, table, outbox::rehearse);
+            return new OutboxLocation(outbox, database);
+        } catch (SQLException e) {
+            if (!Dialect.any(e, Dialect::isRefusal) || Dialect.any(e, Dialect::isMissingTable)) {
+                throw e;
+            }
+            throw new SQLFeatureNotSupportedException(
+                    "the database refuses a statement of the relay (" + e.getMessage() + "). It needs SELECT, INSERT,"
+                            + " UPDATE and DELETE on " + table + " and " + named.tasks().table() + ", and "
+                            + dialect.needsOfRelay(),
+                    e.getSQLState(),
+                    e.getErrorCode(),
+                    e);
+        }
     }
 
     /** Returns whether a connection leads to this database. Sends a statement only if it is not known to. */
@@ -40,14 +61,6 @@ final class OutboxLocation {
     /** Asks the database whether it is this one, and has not restarted. */
     boolean isConfirmedBy(Connection connection) throws SQLException {
         return database.equals(withoutCatalog(DatabaseId.query(connection)));
-    }
-
-    void markForeign(Connection connection) throws SQLException {
-        foreign.add(withoutCatalog(DatabaseId.of(connection)));
-    }
-
-    boolean wasForeign(Connection connection) throws SQLException {
-        return foreign.contains(withoutCatalog(DatabaseId.of(connection)));
     }
 
     /** In MySQL, the catalog is part of the table's qualified name, so any catalog of the server will do. */

@@ -3,14 +3,18 @@ package dev.baton.bindings.jdbc;
 import static java.util.stream.Collectors.joining;
 
 import dev.baton.bindings.jdbc.FenceRow.Shortcut;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The SQL and the errors of PostgreSQL. */
 final class PostgresDialect implements Dialect {
+    private static final String DRIVER_TYPE = "org.postgresql.jdbc.PgConnection";
     private static final long MINUTE_MILLIS = 60_000;
     private static final String ON_FENCE_CONFLICT =
             " ON CONFLICT (id, nesting) DO UPDATE SET used_at = EXCLUDED.used_at, token = ";
@@ -29,11 +33,14 @@ final class PostgresDialect implements Dialect {
 
     @Override
     public @Nullable DriverSession sessionOf(Connection connection) {
-        return DriverSession.find(connection, "org.postgresql.jdbc.PgConnection", List.of(), List.of());
+        return DriverSession.find(connection, DRIVER_TYPE, List.of(), List.of());
     }
 
     @Override
     public void atReadCommitted(Connection connection, Table table, Table.Work work) throws SQLException {
+        if (!connection.getAutoCommit()) {
+            connection.commit(); // a pool's test query leaves a transaction open, whose level can no longer change
+        }
         // JDBC sets the level of the session, which a pooler such as PgBouncer passes on to its other clients.
         Table.inTransaction(connection, transaction -> {
             table.execute(transaction, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
@@ -60,6 +67,11 @@ final class PostgresDialect implements Dialect {
     @Override
     public boolean isMissingTable(SQLException failure) {
         return Table.hasState(failure, "42P01");
+    }
+
+    @Override
+    public boolean isRefusal(SQLException failure) {
+        return Table.isAccessError(failure) || Table.hasState(failure, "0A000"); // not supported
     }
 
     @Override
@@ -148,6 +160,41 @@ final class PostgresDialect implements Dialect {
     @Override
     public DatabaseLocks locks(Connection connection, DatabaseId database) {
         return new PostgresLocks(connection, database);
+    }
+
+    @Override
+    public String needsOfRelay() {
+        return "PostgreSQL 10 or later";
+    }
+
+    @Override
+    public void requireStorable(Connection connection, String name, String text, int length) throws SQLException {
+        int bytes = text.getBytes(StandardCharsets.UTF_8).length;
+        if (bytes == text.length()) {
+            return;
+        }
+        String encoding = encodingOf(connection);
+        String charset = encoding.replace("WIN", "windows-");
+        if (encoding.equals("SQL_ASCII") && bytes > length) {
+            throw new IllegalArgumentException("the " + name + " has " + bytes + " bytes in UTF-8, but a database with"
+                    + " the encoding SQL_ASCII holds only " + length + "; shorten it, or use a hash of it");
+        }
+        if (!encoding.equals("UTF8")
+                && Charset.isSupported(charset)
+                && !Charset.forName(charset).newEncoder().canEncode(text)) {
+            throw new IllegalArgumentException("the " + name + " has a character that the database's encoding "
+                    + encoding + " lacks; leave it out, or use a hash of the " + name);
+        }
+    }
+
+    private static String encodingOf(Connection connection) throws SQLException {
+        DriverSession session = DriverSession.find(connection, DRIVER_TYPE, List.of("getParameterStatuses"), List.of());
+        if (session != null && ((Map<?, ?>) session.key()).get("server_encoding") instanceof String known) {
+            return known;
+        }
+        return Table.of("none")
+                .query(connection, "SELECT current_setting('server_encoding')", row -> row.getString(1))
+                .get(0);
     }
 
     @Override

@@ -175,6 +175,11 @@ record Table(String kind, String name, int timeoutSeconds) {
         return String.valueOf(failure.getSQLState()).startsWith("40");
     }
 
+    /** Recognizes the standard SQLSTATE class for syntax errors, missing objects and missing privileges. */
+    static boolean isAccessError(SQLException failure) {
+        return String.valueOf(failure.getSQLState()).startsWith("42");
+    }
+
     static boolean hasState(SQLException failure, String... states) {
         return List.of(states).contains(String.valueOf(failure.getSQLState()));
     }

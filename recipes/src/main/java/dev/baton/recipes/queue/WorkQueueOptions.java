@@ -1,6 +1,7 @@
 package dev.baton.recipes.queue;
 
 import dev.baton.client.internal.Arguments;
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.internal.node.RetryBackoff;
 import java.time.Duration;
 import java.util.List;
@@ -165,7 +166,9 @@ public final class WorkQueueOptions<T> {
         return values.order;
     }
 
-    int maxItems() {
+    /** Returns the size limit. */
+    @InternalApi
+    public int maxItems() {
         return values.maxItems;
     }
 

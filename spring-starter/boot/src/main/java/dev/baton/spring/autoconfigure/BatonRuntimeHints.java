@@ -15,6 +15,7 @@ final class BatonRuntimeHints implements RuntimeHintsRegistrar {
     private static final List<String> OPTIONAL_CLASSES = List.of(
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             "org.springframework.test.context.transaction.TestTransaction",
+            "org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource",
             "jakarta.persistence.EntityManager",
             "reactor.core.publisher.Flux",
             "kotlinx.coroutines.reactor.MonoKt");

@@ -54,7 +54,8 @@ final class FenceTable {
                 location,
                 initialization,
                 () -> fence.createTable(source),
-                upgrade -> {}); // the table has only one version
+                upgrade -> {}, // the table has only one version
+                () -> {});
     }
 
     /**

@@ -33,14 +33,15 @@ public final class RequiredTable {
     private final UnaryOperator<String> probe;
     private final Supplier<String> location;
     private final SchemaInitialization initialization;
-    private final Creation creation;
+    private final Step creation;
     private final VersionCheck versionCheck;
+    private final Step lastCheck;
     private volatile boolean initialized;
 
-    /** Creates the table. */
+    /** Uses the database. */
     @FunctionalInterface
-    public interface Creation {
-        /** Runs the script. */
+    public interface Step {
+        /** Runs the step. */
         void run() throws SQLException;
     }
 
@@ -58,6 +59,8 @@ public final class RequiredTable {
      * @param names the tables that the script creates
      * @param probe returns a statement that changes nothing, and fails if the table with a given name cannot be used
      * @param location describes the data source for messages, beginning with a space; empty if there is only one
+     * @param creation runs the script
+     * @param lastCheck fails if the tables exist, but cannot be used as they must be
      */
     public RequiredTable(
             String kind,
@@ -66,8 +69,9 @@ public final class RequiredTable {
             UnaryOperator<String> probe,
             Supplier<String> location,
             SchemaInitialization initialization,
-            Creation creation,
-            VersionCheck versionCheck) {
+            Step creation,
+            VersionCheck versionCheck,
+            Step lastCheck) {
         this.kind = kind;
         this.source = source;
         this.names = names;
@@ -76,6 +80,7 @@ public final class RequiredTable {
         this.initialization = initialization;
         this.creation = creation;
         this.versionCheck = versionCheck;
+        this.lastCheck = lastCheck;
     }
 
     /** Fails if the table is missing or outdated, but lets the application start while its database is unavailable. */
@@ -119,6 +124,8 @@ public final class RequiredTable {
                 }
                 probe(name);
             }
+            name = names.get(0);
+            lastCheck.run();
         } catch (SQLException e) {
             throw new BatonConfigurationException(
                     "baton." + kind + ".enabled",
@@ -131,9 +138,6 @@ public final class RequiredTable {
     }
 
     private String remedy(SQLException failure) {
-        if (failure instanceof SQLFeatureNotSupportedException) {
-            return "Set baton." + kind + ".enabled=false while the application uses this database.";
-        }
         if (failure instanceof OutdatedTableException) {
             return "If your migrations create the table, add the upgrade script to them. Otherwise run it by hand.";
         }
@@ -143,6 +147,9 @@ public final class RequiredTable {
                 || failure.getErrorCode() == MYSQL_NO_PRIVILEGE) {
             return "Grant the application's database user SELECT, INSERT, UPDATE and DELETE on " + this
                     + ". If a table is missing, add " + script;
+        }
+        if (failure instanceof SQLFeatureNotSupportedException) {
+            return "Change the database, or set baton." + kind + ".enabled=false while the application uses it.";
         }
         return initialization == SchemaInitialization.ALWAYS
                 ? "Add " + script

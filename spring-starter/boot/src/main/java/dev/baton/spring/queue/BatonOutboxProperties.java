@@ -18,6 +18,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param pollInterval How often to look for rows and tasks that another instance has left, or that wait for a retry.
  * @param transactionManager Bean name of the transaction manager whose database has the outbox. By default, the
  *     primary one among those that are not reactive.
+ * @param markEmbeddedRows Whether an instance with an embedded server, or a test with BatonTest, marks its rows and
+ *     relays only those, so that it takes no items of other instances. Set it to false only if nobody shares the database.
  */
 @ConfigurationProperties("baton.outbox")
 @InternalApi
@@ -26,4 +28,5 @@ public record BatonOutboxProperties(
         @DefaultValue("embedded") SchemaInitialization initializeSchema,
         @DefaultValue("baton_outbox") String tableName,
         @DefaultValue("1s") Duration pollInterval,
-        @Nullable String transactionManager) {}
+        @Nullable String transactionManager,
+        @DefaultValue("true") boolean markEmbeddedRows) {}

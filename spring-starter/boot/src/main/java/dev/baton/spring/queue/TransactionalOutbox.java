@@ -39,6 +39,8 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
     static final String ENABLED = "baton.outbox.enabled";
 
     private static final String MANAGER = "baton.outbox.transaction-manager";
+    private static final String EMBEDDED_SERVER_BEAN = "embeddedBatonServer";
+    private static final String TEST_SERVER_BEAN = "batonTestConnectionDetails";
 
     private final ListableBeanFactory beans;
     private final BatonOutboxProperties properties;
@@ -66,16 +68,16 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
         DataSource source = dataSource();
         JdbcOutbox byDefault = JdbcOutbox.on(queues.client(), source);
         JdbcOutbox inTable = checked("baton.outbox.table-name", table(), () -> byDefault.withTable(table()));
-        // Probe with a DELETE: a relay without that permission would put the same items again and again.
         RequiredTable schema = new RequiredTable(
                 "outbox",
                 source,
                 List.of(inTable.table(), inTable.taskTable()),
-                table -> "DELETE FROM " + table + " WHERE 1 = 0",
+                table -> "SELECT id FROM " + table + " WHERE 1 = 0",
                 () -> "",
                 properties.initializeSchema(),
                 inTable::createTables,
-                inTable::checkVersion);
+                inTable::checkVersion,
+                inTable::checkRelay);
         // If the application starts without its database, the relay creates or checks the table. A put cannot, because
         // it would need a second connection.
         DataSource initialized = new DelegatingDataSource(source) {
@@ -91,8 +93,19 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
                 interval,
                 () -> JdbcOutbox.on(queues.client(), initialized)
                         .withTable(table())
+                        .withMark(mark())
+                        .withQueueObserver((path, queue) -> queues.track(path))
                         .withPollInterval(interval));
+        outbox.expectRelay();
         return new Parts(queues, source, outbox, schema);
+    }
+
+    /** A test's server has a mark of its own, because a cached context with an embedded server can run beside it. */
+    private String mark() {
+        if (!properties.markEmbeddedRows()) {
+            return "";
+        }
+        return beans.containsBean(EMBEDDED_SERVER_BEAN) ? "embedded" : beans.containsBean(TEST_SERVER_BEAN) ? "test" : "";
     }
 
     private DataSource dataSource() {

@@ -113,10 +113,15 @@ final class WorkQueues {
         return created;
     }
 
+    /** Registers the meters of a queue. */
+    void track(String queue) {
+        var unused = raw(queue);
+    }
+
     /** Returns a new queue object for a consumer, which must close it. */
     WorkQueue<Object> open(String queue, DataCodec<Object> codec, WorkQueueOptions<Object> options) {
         listened.add(pathOf(queue));
-        var unused = raw(queue); // registers the queue's meters
+        track(queue);
         return WorkQueue.on(client(), pathOf(queue), codec, options);
     }
 

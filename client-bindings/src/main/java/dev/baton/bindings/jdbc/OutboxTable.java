@@ -1,0 +1,157 @@
+package dev.baton.bindings.jdbc;
+
+import dev.baton.bindings.jdbc.BacklogMachine.Scan;
+import dev.baton.bindings.jdbc.BacklogMachine.Settlement;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The table in which items wait for a relay. Only this class knows how the indexed column {@code retry_at} stores a
+ * row's {@linkplain OutboxRow line}: a retry has the time at which its backoff ends, and any other row has the number of
+ * its line. As times, these numbers lie before 1988, so the relays of earlier releases take such rows too.
+ *
+ * @param chroot that of the client, after any {@linkplain JdbcOutbox#withMark mark}. Other rows are left alone
+ */
+record OutboxTable(Table table, String chroot) {
+    /** The columns that an INSERT sets. */
+    static final String COLUMNS = "(chroot, queue_path, payload, trace_context, created_at, retry_at)";
+
+    /** A scan reads items of up to this size, which saves most batches a statement. */
+    private static final int SMALL_ITEM_BYTES = 2048;
+
+    private static final long BACKOFF_MILLIS_MIN = 500;
+    private static final long BACKOFF_MILLIS_MAX = 30_000;
+
+    /** How many rows of each table {@link #hasRowsOfOtherMark} looks at, so that it takes no time. */
+    private static final int SAMPLE_ROWS = 10_000;
+
+    /** An SQL expression with its parameters. */
+    record Expression(String sql, List<Object> parameters) {}
+
+    TaskTable tasks() {
+        return new TaskTable(this);
+    }
+
+    void insert(Connection connection, String queue, byte[] item, String trace) throws SQLException {
+        String sql = "INSERT INTO " + table + " " + COLUMNS + " VALUES (?, ?, ?, ?, ?, ?)";
+        table.execute(connection, sql, chroot, queue, item, trace, System.currentTimeMillis(), OutboxRow.NEW);
+    }
+
+    /** Locks the first rows in a range of lines that no other transaction has locked. */
+    List<OutboxRow> lock(Connection connection, Scan scan, long nowMillis) throws SQLException {
+        String sql = "SELECT id, queue_path, retry_at, OCTET_LENGTH(payload), trace_context,"
+                + " CASE WHEN OCTET_LENGTH(payload) <= " + SMALL_ITEM_BYTES + " THEN payload END FROM " + table
+                + " WHERE retry_at BETWEEN ? AND ? AND chroot = ? ORDER BY retry_at, id LIMIT " + scan.limit()
+                + " FOR UPDATE SKIP LOCKED";
+        long from = scan.fromLine() == OutboxRow.NEW ? -1 : scan.fromLine(); // earlier releases store -1 too
+        long to = scan.toLine() == OutboxRow.RETRIES ? nowMillis : scan.toLine();
+        return table.query(connection, sql, this::readRow, from, to, chroot);
+    }
+
+    private OutboxRow readRow(ResultSet row) throws SQLException {
+        String queue = row.getString(2);
+        long line = Math.max(OutboxRow.NEW, Math.min(row.getLong(3), OutboxRow.RETRIES));
+        return new OutboxRow(
+                row.getLong(1), queue, line, lineOf(queue), row.getInt(4), row.getString(5), row.getBytes(6));
+    }
+
+    private long lineOf(String queue) {
+        byte[] hash = Table.sha256((chroot + '\0' + queue).getBytes(StandardCharsets.UTF_8));
+        return 1 + Math.floorMod(ByteBuffer.wrap(hash).getLong(), OutboxRow.RETRIES - 1);
+    }
+
+    /** Returns an expression for the line of a row's queue, which must be one of the given ones. */
+    Expression lineAmong(Collection<String> queues) {
+        List<Object> parameters = new ArrayList<>();
+        queues.stream().distinct().forEach(queue -> parameters.addAll(List.of(queue, lineOf(queue))));
+        // The last branch gives H2 the type of the others.
+        String cases = " WHEN ? THEN ?".repeat(parameters.size() / 2) + " ELSE " + OutboxRow.RETRIES;
+        return new Expression("CASE queue_path" + cases + " END", parameters);
+    }
+
+    /** Returns the items of locked rows by their ids. */
+    Map<Long, byte[]> items(Connection connection, List<OutboxRow> rows) throws SQLException {
+        Map<Long, byte[]> items = new HashMap<>();
+        List<Long> large = new ArrayList<>();
+        for (OutboxRow row : rows) {
+            if (row.item() == null) {
+                large.add(row.id());
+            } else {
+                items.put(row.id(), row.item());
+            }
+        }
+        if (!large.isEmpty()) {
+            String sql = "SELECT id, payload FROM " + table + " WHERE id IN " + Table.placeholders(large.size());
+            table.query(connection, sql, row -> Map.entry(row.getLong(1), row.getBytes(2)), large.toArray())
+                    .forEach(entry -> items.put(entry.getKey(), entry.getValue()));
+        }
+        return items;
+    }
+
+    void apply(Connection connection, Settlement settlement, long nowMillis) throws SQLException {
+        table.deleteRows(connection, idsOf(settlement.deleted()));
+        List<OutboxRow> linedUp = settlement.linedUp();
+        setRetryAt(connection, linedUp, lineAmong(linedUp.stream().map(OutboxRow::queue).toList()));
+        // A backoff that is proportional to the age grows exponentially, without a count of attempts.
+        String time =
+                "? + GREATEST(" + BACKOFF_MILLIS_MIN + ", LEAST((? - created_at) / 2, " + BACKOFF_MILLIS_MAX + "))";
+        setRetryAt(connection, settlement.postponed(), new Expression(time, List.of(nowMillis, nowMillis)));
+    }
+
+    private void setRetryAt(Connection connection, List<OutboxRow> rows, Expression value) throws SQLException {
+        String sql = "UPDATE " + table + " SET retry_at = " + value.sql();
+        table.executeOnRows(connection, idsOf(rows), sql, value.parameters().toArray());
+    }
+
+    private static List<Long> idsOf(List<OutboxRow> rows) {
+        return rows.stream().map(OutboxRow::id).toList();
+    }
+
+    /** Counts the rows and the overdue tasks of all chroots that have this outbox's mark. */
+    OutboxStatus status(Connection connection, long nowMillis) throws SQLException {
+        String sql = "SELECT COUNT(*), MIN(created_at) FROM " + table + " WHERE chroot LIKE ? UNION ALL"
+                + " SELECT COUNT(*), MIN(due_at) FROM " + tasks().table()
+                + " WHERE due_at BETWEEN 0 AND ? AND chroot LIKE ?";
+        Table.RowMapper<long[]> countAndOldest = row -> new long[] {row.getLong(1), row.getLong(2)};
+        List<long[]> parts = table.query(connection, sql, countAndOldest, sameMark(), nowMillis, sameMark());
+        Optional<Instant> oldest = parts.stream()
+                .filter(part -> part[0] > 0)
+                .map(part -> Instant.ofEpochMilli(part[1]))
+                .min(Instant::compareTo);
+        return new OutboxStatus(parts.stream().mapToLong(part -> part[0]).sum(), oldest);
+    }
+
+    /** Returns whether a sample of the two tables has a row with another mark than this outbox's, which may be none. */
+    boolean hasRowsOfOtherMark(Connection connection) throws SQLException {
+        for (Table sampled : List.of(table, tasks().table())) {
+            String sql = "SELECT chroot FROM (SELECT chroot FROM " + sampled + " LIMIT " + SAMPLE_ROWS + ") sampled"
+                    + " WHERE chroot NOT LIKE ? LIMIT 1";
+            if (!table.query(connection, sql, row -> true, sameMark()).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private String sameMark() {
+        return chroot.substring(0, chroot.indexOf('/')) + "/%";
+    }
+
+    /** Runs the statements with which a relay locks and changes rows, on no row. */
+    void rehearse(Connection connection) throws SQLException {
+        var unused = lock(connection, new Scan(BacklogMachine.Source.PASS, 1, 1, 0), 0);
+        List<OutboxRow> none = List.of(new OutboxRow(Long.MIN_VALUE, "/", OutboxRow.NEW, OutboxRow.NEW, 0, "", null));
+        apply(connection, new Settlement(none, none, none), 0);
+        tasks().rehearse(connection);
+    }
+}
