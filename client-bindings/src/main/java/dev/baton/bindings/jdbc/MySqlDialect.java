@@ -175,7 +175,9 @@ final class MySqlDialect implements Dialect {
 
     @Override
     public void requireSkipLocked(Connection connection) throws SQLException {
-        String comment = Table.of("none").query(connection, "SELECT @@version_comment", row -> row.getString(1)).get(0);
+        String comment = Table.of("none")
+                .query(connection, "SELECT @@version_comment", row -> row.getString(1))
+                .get(0);
         String version = connection.getMetaData().getDatabaseProductVersion() + " (" + comment + ")";
         if (version.contains("TiDB") || version.contains("Dolt")) {
             throw new SQLFeatureNotSupportedException("the database " + version + " locks no rows with SKIP LOCKED, so"

@@ -44,7 +44,8 @@ final class OutboxLocation {
             }
             throw new SQLFeatureNotSupportedException(
                     "the database refuses a statement of the relay (" + e.getMessage() + "). It needs SELECT, INSERT,"
-                            + " UPDATE and DELETE on " + table + " and " + named.tasks().table() + ", and "
+                            + " UPDATE and DELETE on " + table + " and "
+                            + named.tasks().table() + ", and "
                             + dialect.needsOfRelay(),
                     e.getSQLState(),
                     e.getErrorCode(),

@@ -88,9 +88,8 @@ final class OutboxLocator {
         Lookup lookup = new Lookup();
         lookups.execute(() -> lookUp(lookup, /* known= */ null));
         if (await(lookup) == null) {
-            SQLException refusal = lookup.result()
-                    .handle((found, error) -> refusalIn(error))
-                    .getNow(null);
+            SQLException refusal =
+                    lookup.result().handle((found, error) -> refusalIn(error)).getNow(null);
             if (refusal != null) {
                 throw new IllegalStateException("cannot start the relay: " + refusal.getMessage(), refusal);
             }

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytes the size of the item
  * @param item null if the item is large, and has not been read yet
  */
-record OutboxRow(
-        long id, String queue, long line, long queueLine, int bytes, String trace, byte @Nullable [] item) {
+record OutboxRow(long id, String queue, long line, long queueLine, int bytes, String trace, byte @Nullable [] item) {
     /** The line of the rows that producers have just put. */
     static final long NEW = 0;
 

@@ -101,7 +101,10 @@ record OutboxTable(Table table, String chroot) {
     void apply(Connection connection, Settlement settlement, long nowMillis) throws SQLException {
         table.deleteRows(connection, idsOf(settlement.deleted()));
         List<OutboxRow> linedUp = settlement.linedUp();
-        setRetryAt(connection, linedUp, lineAmong(linedUp.stream().map(OutboxRow::queue).toList()));
+        setRetryAt(
+                connection,
+                linedUp,
+                lineAmong(linedUp.stream().map(OutboxRow::queue).toList()));
         // A backoff that is proportional to the age grows exponentially, without a count of attempts.
         String time =
                 "? + GREATEST(" + BACKOFF_MILLIS_MIN + ", LEAST((? - created_at) / 2, " + BACKOFF_MILLIS_MAX + "))";

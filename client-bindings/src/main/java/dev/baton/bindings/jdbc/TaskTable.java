@@ -116,15 +116,17 @@ record TaskTable(OutboxTable outbox) {
         String sql = "SELECT queue_path, id FROM " + table() + " WHERE chroot = ? AND due_at BETWEEN 0 AND ?"
                 + " ORDER BY due_at " + order + " LIMIT " + MOVE_ROWS + " FOR UPDATE SKIP LOCKED";
         return table().query(
-                connection, sql, row -> new Due(row.getString(1), row.getBytes(2)), outbox.chroot(), nowMillis);
+                        connection, sql, row -> new Due(row.getString(1), row.getBytes(2)), outbox.chroot(), nowMillis);
     }
 
     private void move(Connection connection, List<Due> rows, long nowMillis) throws SQLException {
-        OutboxTable.Expression line = outbox.lineAmong(rows.stream().map(Due::queue).toList());
+        OutboxTable.Expression line =
+                outbox.lineAmong(rows.stream().map(Due::queue).toList());
         String copy = "INSERT INTO " + outbox.table() + " " + OutboxTable.COLUMNS
                 + " SELECT chroot, queue_path, payload, trace_context, ?, " + line.sql() + " FROM " + table();
         List<byte[]> ids = rows.stream().map(Due::id).toList();
-        Object[] parameters = Stream.concat(Stream.of(nowMillis), line.parameters().stream()).toArray();
+        Object[] parameters =
+                Stream.concat(Stream.of(nowMillis), line.parameters().stream()).toArray();
         table().executeOnRows(connection, ids, copy, parameters);
         table().deleteRows(connection, ids);
     }

@@ -1,5 +1,6 @@
 package dev.baton.bindings.jdbc;
 
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.recipes.lock.LockHandle;
@@ -8,10 +9,12 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLFeatureNotSupportedException;
+import java.time.Instant;
 import java.util.Properties;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -49,5 +52,29 @@ class MariaDbDialectTest extends MySqlDialectSuite {
     @Test
     void theFenceAcceptsAReplayThatIsTurnedOff() throws Exception {
         FENCE.raise(begin(new TestDatabase(database.url() + "&transactionReplay=false").source()), lock());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--binlog-format=STATEMENT, binlog_format ROW or MIXED", "--version=8.0.11-TiDB-v8.5.6, SKIP LOCKED"})
+    void aRelayDoesNotStartWhereItCannotWork(String option, String remedy, @TempDir Path dir) throws Exception {
+        String url = closeAfterTest(DatabaseServer.startMariaDb(dir, "--log-bin=changes", option))
+                .url();
+        JdbcOutbox outbox = JdbcOutbox.on(client, new TestDatabase(url).source());
+        outbox.createTables();
+
+        assertThatIllegalStateException().isThrownBy(outbox::startRelay).withMessageContaining(remedy);
+    }
+
+    @Test
+    void theOutboxWorksWithTheDefaultFormatOfTheBinaryLog(@TempDir Path dir) throws Exception {
+        String url = closeAfterTest(DatabaseServer.startMariaDb(dir, "--log-bin=changes"))
+                .url();
+        DataSource logged = new TestDatabase(url).source();
+        JdbcOutbox outbox = JdbcOutbox.on(client, logged);
+        outbox.createTables();
+        outbox.schedule(closeAfterTest(logged.getConnection()), path, "key", new byte[1], Instant.now());
+
+        closeAfterTest(outbox.startRelay());
+        awaitItems(1);
     }
 }

@@ -33,4 +33,9 @@ abstract class MySqlDialectSuite extends ServerDialectSuite {
         assertThat(statements).hasValue(1);
         awaitItems(2);
     }
+
+    @Test
+    void theOutboxWorksWithSafeUpdates() throws Exception {
+        useEachStatementOfTheOutbox(new TestDatabase(database.url() + "&sessionVariables=sql_safe_updates=1").source());
+    }
 }

@@ -1,6 +1,7 @@
 package dev.baton.bindings.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.baton.testing.harness.DatabaseServer;
@@ -12,6 +13,8 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Locale;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.SocketFactory;
@@ -19,6 +22,8 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("extended")
 class PostgresDialectTest extends ServerDialectSuite {
@@ -128,5 +133,81 @@ class PostgresDialectTest extends ServerDialectSuite {
         DatabaseId id = DatabaseId.query(connection);
         execute(connection, "SET TIME ZONE 'Asia/Tokyo'; SET extra_float_digits = -10");
         assertThat(DatabaseId.query(connection)).isEqualTo(id);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UPDATE, baton_outbox",
+        "DELETE, baton_outbox",
+        "INSERT, baton_outbox",
+        "SELECT, baton_outbox_tasks",
+        "UPDATE, baton_outbox_tasks",
+        "DELETE, baton_outbox_tasks"
+    })
+    void aRelayDoesNotStartWithoutAPrivilege(String privilege, String table) throws Exception {
+        String user = (privilege + table).toLowerCase(Locale.ROOT);
+        database.execute(
+                "CREATE USER " + user,
+                "GRANT SELECT, INSERT, UPDATE, DELETE ON baton_outbox, baton_outbox_tasks TO " + user);
+        DataSource limited = new TestDatabase(database.url().replace("user=test", "user=" + user)).source();
+        JdbcOutbox outbox = JdbcOutbox.on(client, limited);
+        outbox.startRelay().close();
+
+        database.execute("REVOKE " + privilege + " ON " + table + " FROM " + user);
+
+        assertThatIllegalStateException()
+                .isThrownBy(outbox::startRelay)
+                .withMessageContainingAll("permission denied for table " + table, "It needs SELECT, INSERT, UPDATE");
+    }
+
+    /** A failover may still make it the primary. */
+    @Test
+    void aRelayStartsOnAReadOnlyDatabase() throws Exception {
+        String url = database.url() + "&options=-c%20default_transaction_read_only=on";
+        try (OutboxRelay relay =
+                JdbcOutbox.on(client, new TestDatabase(url).source()).startRelay()) {
+            assertThat(relay.lastKnownStatus()).isEmpty();
+        }
+    }
+
+    @Test
+    void aRelayWorksOnConnectionsWhoseTestQueryHasLeftATransactionOpen() throws Exception {
+        DataSource pool = proxy(DataSource.class, (proxy, method, arguments) -> {
+            Connection connection = database.connect();
+            connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+            connection.setAutoCommit(false);
+            execute(connection, "SELECT 1");
+            return connection;
+        });
+        JdbcOutbox outbox = JdbcOutbox.on(client, pool);
+        outbox.schedule(closeAfterTest(source.getConnection()), path, "key", new byte[1], Instant.now());
+
+        closeAfterTest(outbox.startRelay());
+        awaitItems(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SQL_ASCII, \u4e2d, 166, \u4e2d", "LATIN1, \u00e9, 498, \u4e2d", "WIN1252, \u20ac, 498, \u4e2d"})
+    void aTextThatTheEncodingCannotHoldLeavesTheTransactionUsable(String encoding, String letter, int fit, String last)
+            throws Exception {
+        String name = encoding.toLowerCase(Locale.ROOT);
+        database.execute("CREATE DATABASE " + name + " ENCODING '" + encoding + "' TEMPLATE template0 LOCALE 'C'");
+        DataSource encoded = new TestDatabase(database.url().replace("/postgres?", "/" + name + "?")).source();
+        JdbcOutbox outbox = JdbcOutbox.on(client, encoded);
+        outbox.createTables();
+        Connection connection = begin(encoded);
+        String longest = letter.repeat(fit);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> outbox.schedule(connection, path, longest + last, new byte[1], Instant.MAX))
+                .withMessageContainingAll("key", encoding);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> outbox.put(connection, "/" + longest + last, new byte[1]))
+                .withMessageContainingAll("path", encoding);
+
+        statements.set(0);
+        outbox.schedule(wrapper(() -> connection), path, longest, new byte[1], Instant.MAX);
+        assertThat(statements).hasValue(1);
+        assertThat(outbox.cancel(connection, path, longest)).isTrue();
     }
 }

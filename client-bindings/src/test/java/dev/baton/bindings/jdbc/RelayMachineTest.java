@@ -33,9 +33,9 @@ class RelayMachineTest {
     }
 
     private static void assertArrivedWithin(Duration limit, List<Item> items) {
-        assertThat(items).isNotEmpty().allSatisfy(item -> assertThat(item.arrived)
-                .isNotNull()
-                .isBetween(item.due, item.due.plus(limit)));
+        assertThat(items)
+                .isNotEmpty()
+                .allSatisfy(item -> assertThat(item.arrived).isNotNull().isBetween(item.due, item.due.plus(limit)));
     }
 
     @ParameterizedTest
@@ -129,7 +129,8 @@ class RelayMachineTest {
             assertThat(queue.size).isPositive();
         }
         assertArrivedWithin(ofSeconds(13), old);
-        Duration last = old.stream().map(item -> item.arrived).max(Duration::compareTo).orElseThrow();
+        Duration last =
+                old.stream().map(item -> item.arrived).max(Duration::compareTo).orElseThrow();
         assertThat(newer).noneMatch(item -> item.arrived != null && item.arrived.compareTo(last) < 0);
     }
 

@@ -234,7 +234,9 @@ final class RelaySimulation {
     }
 
     private long untilDueNanos() {
-        return tasks.isEmpty() ? Long.MAX_VALUE : tasks.peek().due.minus(elapsed()).toNanos();
+        return tasks.isEmpty()
+                ? Long.MAX_VALUE
+                : tasks.peek().due.minus(elapsed()).toNanos();
     }
 
     private void insert(Item item, long line) {
@@ -254,7 +256,8 @@ final class RelaySimulation {
         scans++;
         Item from = new Item();
         from.place = scan.fromLine();
-        long to = scan.toLine() + (scan.toLine() == OutboxRow.RETRIES ? elapsed().toNanos() : 0);
+        long to =
+                scan.toLine() + (scan.toLine() == OutboxRow.RETRIES ? elapsed().toNanos() : 0);
         return table.tailSet(from).stream()
                 .takeWhile(item -> item.place <= to)
                 .limit(scan.limit())

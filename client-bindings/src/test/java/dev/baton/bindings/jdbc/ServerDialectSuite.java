@@ -17,6 +17,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -123,33 +124,7 @@ abstract class ServerDialectSuite extends DialectSuite {
     void druidsWallAcceptsTheOutbox() throws Exception {
         WallFilter wall = new WallFilter();
         wall.setThrowException(false); // lists all violations, including those of the relay
-        DataSource pool = druid(wall);
-        JdbcOutbox outbox = JdbcOutbox.on(client, pool)
-                .withPollInterval(Duration.ofMillis(20))
-                .withQueueOptions(queue -> {
-                    if (!queue.equals(path)) {
-                        throw new IllegalStateException("refuses its items");
-                    }
-                    return WorkQueueOptions.DEFAULT;
-                });
-        outbox.checkVersion(/* upgrade= */ true);
-        OutboxRelay relay = closeAfterTest(outbox.startRelay());
-        try (Connection connection = pool.getConnection()) {
-            outbox.put(connection, path, new byte[1]);
-            outbox.cancel(connection, path, "key");
-            outbox.schedule(connection, path, "key", new byte[1], Instant.now());
-            connection.setAutoCommit(false);
-            for (int i = 0; i < 150; i++) { // enough for the relay to skip their queue
-                outbox.schedule(connection, path + "-refusing", "key" + i, new byte[1], Instant.now());
-            }
-            connection.commit();
-        }
-        awaitItems(2);
-        await().atMost(PATIENCE)
-                .until(() -> wall.getProvider().getWhiteList().toString().contains("NOT IN")
-                        || wall.getProvider().getViolationCount() > 0);
-        relay.close();
-        database.execute("DELETE FROM baton_outbox", "DELETE FROM baton_outbox_tasks");
+        useEachStatementOfTheOutbox(druid(wall));
 
         assertThat(wall.getProvider().getBlackList()).isEmpty();
         assertThat(wall.getProvider().getViolationCount()).isZero();
@@ -166,5 +141,38 @@ abstract class ServerDialectSuite extends DialectSuite {
             }
         }
         assertThat(statements).hasValue(1);
+    }
+
+    /** Sends items and tasks of both sizes through a full queue, beside a row that fails. */
+    void useEachStatementOfTheOutbox(DataSource pool) throws Exception {
+        JdbcOutbox outbox = JdbcOutbox.on(client, pool)
+                .withPollInterval(Duration.ofMillis(20))
+                .withQueueOptions(queue -> WorkQueueOptions.DEFAULT.withMaxItems(10));
+        outbox.checkVersion(/* upgrade= */ true);
+        try (Connection connection = source.getConnection()) {
+            connection.setAutoCommit(false);
+            for (int i = 0; i < 30; i++) {
+                outbox.put(connection, path, new byte[i * 200]);
+            }
+            outbox.put(connection, path + "-large", new byte[1]);
+            String enlarge = "UPDATE baton_outbox SET payload = ? WHERE queue_path = ?";
+            Table.of("outbox").execute(connection, enlarge, new byte[1_100_000], path + "-large");
+            connection.commit();
+        }
+        try (OutboxRelay relay = outbox.startRelay();
+                Connection connection = pool.getConnection();
+                WorkQueue<byte[]> queue = WorkQueue.on(client, path, DataCodec.bytes())) {
+            outbox.cancel(connection, path, "key");
+            for (int i = 0; i < 30; i++) {
+                outbox.schedule(connection, path, "key" + i, new byte[i * 200], Instant.now());
+            }
+            awaitItems(10);
+            for (int i = 0; i < 60; i++) {
+                queue.take(PATIENCE).ack();
+            }
+            await().atMost(PATIENCE)
+                    .until(() -> relay.lastKnownStatus().map(OutboxStatus::rows), Optional.of(1L)::equals);
+        }
+        database.execute("DELETE FROM baton_outbox");
     }
 }

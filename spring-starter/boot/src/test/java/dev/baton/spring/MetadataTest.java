@@ -98,6 +98,7 @@ class MetadataTest {
             Map.entry("baton.outbox.table-name", "outbox"),
             Map.entry("baton.outbox.poll-interval", "7s"),
             Map.entry("baton.outbox.transaction-manager", "orders"),
+            Map.entry("baton.outbox.mark-embedded-rows", "false"),
             Map.entry("baton.election.root", "/leaders"),
             Map.entry("baton.election.layout", "selector"),
             Map.entry("baton.lock.registry-enabled", "true"),

@@ -93,21 +93,21 @@ public final class DatabaseServer implements AutoCloseable {
     }
 
     /** Starts MariaDB without grant tables, so that it runs on an empty directory and needs no installation step. */
-    public static DatabaseServer startMariaDb(Path dir) throws IOException {
+    public static DatabaseServer startMariaDb(Path dir, String... options) throws IOException {
         Path mariadbd = find("mariadbd");
         Path log = dir.resolve("log");
         Files.createDirectories(dir.resolve("data/shop"));
         try (PortReservation reservation = PortReservation.open()) {
             int port = reservation.port();
-            Process server = run(
-                    log,
-                    mySqlCommand(
-                            mariadbd,
-                            dir,
-                            "--port=" + port,
-                            "--skip-grant-tables",
-                            "--innodb-stats-persistent=0",
-                            "--innodb-log-file-size=8M"));
+            List<String> command = new ArrayList<>(mySqlCommand(
+                    mariadbd,
+                    dir,
+                    "--port=" + port,
+                    "--skip-grant-tables",
+                    "--innodb-stats-persistent=0",
+                    "--innodb-log-file-size=8M"));
+            command.addAll(List.of(options));
+            Process server = run(log, command);
             return new DatabaseServer(server, "jdbc:mariadb://127.0.0.1:" + port + "/shop?user=test", log);
         }
     }

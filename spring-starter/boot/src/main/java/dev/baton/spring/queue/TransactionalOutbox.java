@@ -105,7 +105,9 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
         if (!properties.markEmbeddedRows()) {
             return "";
         }
-        return beans.containsBean(EMBEDDED_SERVER_BEAN) ? "embedded" : beans.containsBean(TEST_SERVER_BEAN) ? "test" : "";
+        return beans.containsBean(EMBEDDED_SERVER_BEAN)
+                ? "embedded"
+                : beans.containsBean(TEST_SERVER_BEAN) ? "test" : "";
     }
 
     private DataSource dataSource() {

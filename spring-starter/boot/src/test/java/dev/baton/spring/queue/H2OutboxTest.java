@@ -1,10 +1,26 @@
 package dev.baton.spring.queue;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import java.nio.file.Path;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 class H2OutboxTest extends TaskSuite {
     @Override
     String startDatabase(Path dir) {
         return "jdbc:h2:mem:outbox;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=60000";
+    }
+
+    @Test
+    void theApplicationDoesNotStartWhereItsRelayCannotWork() {
+        DataSource other = new DriverManagerDataSource("jdbc:h2:mem:mssql;DB_CLOSE_DELAY=-1;MODE=MSSQLServer");
+        application(client, other)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .isInstanceOf(BatonConfigurationException.class)
+                        .hasMessageContaining("MSSQLServer"));
     }
 }

@@ -10,17 +10,20 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.baton.bindings.jdbc.JdbcOutbox;
 import dev.baton.bindings.jdbc.OutboxRelay;
+import dev.baton.bindings.jdbc.OutboxStatus;
 import dev.baton.bindings.metrics.OutboxMetrics;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.RequestTooLargeException;
+import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueOptions;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.SchemaInitialization;
 import dev.baton.testing.EmbeddedBaton;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
@@ -36,10 +39,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -55,14 +60,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
@@ -449,6 +457,70 @@ abstract class OutboxSuite {
                 });
     }
 
+    /** Spring's router, with a tenant that new threads inherit. */
+    private static final class TenantRouter extends AbstractRoutingDataSource {
+        @SuppressWarnings("ThreadLocalUsage")
+        final ThreadLocal<String> tenant = new InheritableThreadLocal<>();
+
+        TenantRouter(DataSource byDefault, Map<Object, Object> ofTenants) {
+            setDefaultTargetDataSource(byDefault);
+            setTargetDataSources(ofTenants);
+            afterPropertiesSet();
+        }
+
+        @Override
+        protected Object determineCurrentLookupKey() {
+            return tenant.get();
+        }
+
+        void on(String name, Runnable work) {
+            tenant.set(name);
+            try {
+                work.run();
+            } finally {
+                tenant.remove();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void behindARouterAPutFailsWhileTheDefaultDatabaseIsDown(boolean sinceStartup) throws SQLException {
+        DataSource unavailable = new DriverManagerDataSource("jdbc:unavailable");
+        Router byDefault = new Router(sinceStartup ? unavailable : source);
+        DataSource other = otherDatabase();
+        TenantRouter router = new TenantRouter(byDefault, Map.of("other", other, "same", source));
+        application(client, new DelegatingDataSource(router)).run(context -> {
+            byDefault.byDefault = unavailable;
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> router.on("other", () -> putInTransaction(context)))
+                    .withMessageContaining("cannot be checked now");
+            assertThat(new JdbcTemplate(other).queryForList("select id from baton_outbox"))
+                    .isEmpty();
+
+            byDefault.byDefault = source;
+            router.on("same", () -> putInTransaction(context));
+            awaitItems(queue, 1);
+        });
+    }
+
+    @Test
+    void behindARouterAPutAtStartupWorksOnlyOnTheDefaultDatabase() throws SQLException {
+        TenantRouter router = new TenantRouter(source, Map.of("other", otherDatabase()));
+        application(client, router)
+                .withInitializer(context -> ((GenericApplicationContext) context).registerBean(String.class, () -> {
+                    assertThatIllegalStateException()
+                            .isThrownBy(() -> router.on("other", () -> putInTransaction(context)))
+                            .withMessageContaining("another database");
+                    putInTransaction(context);
+                    return "puts at startup";
+                }))
+                .run(context -> {
+                    assertThat(context).hasNotFailed();
+                    awaitItems(queue, 1);
+                });
+    }
+
     @Test
     void aPutWorksThroughAnotherUrlOfTheSameDatabase() {
         Router router = new Router(source);
@@ -672,8 +744,7 @@ abstract class OutboxSuite {
     }
 
     @Test
-    void theRowsOfAFullQueueArePostponedTogetherAndEachByItsAge() throws Exception {
-        WorkQueue.on(client, queue, DataCodec.utf8()).put("fills the queue");
+    void rowsThatFailArePostponedTogetherAndEachByItsAge() throws Exception {
         commit(outbox, queue, Collections.nCopies(40, "item"));
         long first = database.queryForObject("select min(id) from baton_outbox", long.class);
         long start = System.currentTimeMillis();
@@ -691,18 +762,90 @@ abstract class OutboxSuite {
         CrashingDataSource counting = new CrashingDataSource(url);
         try (OutboxRelay relay = JdbcOutbox.on(client, counting)
                 .withPollInterval(NEVER)
-                .withQueueOptions(path -> WorkQueueOptions.DEFAULT.withMaxItems(1))
+                .withQueueOptions(path -> WorkQueueOptions.of(QueueOrder.<byte[]>priority(item -> {
+                    throw new IllegalArgumentException("has no priority");
+                })))
                 .startRelay()) {
             awaitFast().until(() -> relay.lastKnownStatus().isPresent());
         }
 
-        // Fewer than one for each row. Without a pool, each round also asks its new connection for its database.
-        assertThat(counting.executions()).isLessThan(30);
+        // Fewer than one for each row, although this includes the checks at the start.
+        assertThat(counting.executions()).isLessThan(39);
         List<Long> retries = database.queryForList("select retry_at from baton_outbox order by id", Long.class);
         long elapsed = System.currentTimeMillis() - start;
         assertThat(retries.get(0) - start).isBetween(500L, 500 + elapsed);
         assertThat(retries.get(1) - start).isBetween(10_000L, 10_000 + 2 * elapsed);
         assertThat(retries.get(39) - start).isBetween(30_000L, 30_000 + elapsed);
+    }
+
+    @Test
+    void aFullQueueGetsItsOldestRowsFirstFromAnyRelay() throws Exception {
+        JdbcOutbox limited = outbox.withQueueOptions(path -> WorkQueueOptions.DEFAULT.withMaxItems(5));
+        // Some are too large to be read with their row.
+        List<String> items = IntStream.range(0, 30)
+                .mapToObj(i -> i + "x".repeat(i % 3 * 2_000))
+                .toList();
+        commit(limited, queue, items.subList(0, 20));
+        limited.startRelay().close();
+        commit(limited, queue, items.subList(20, 30));
+
+        closeAfterTest(limited.startRelay());
+        WorkQueue<String> consumer = closeAfterTest(WorkQueue.on(client, queue, DataCodec.utf8()));
+        awaitFast().until(() -> database.queryForObject("select min(retry_at) from baton_outbox", long.class) > 0);
+        for (String expected : items) {
+            WorkItem<String> item = consumer.take(PATIENCE);
+            assertThat(item.value()).isEqualTo(expected);
+            item.ack();
+        }
+    }
+
+    @Test
+    void aBatchHoldsOnlyAFewLargeItems() throws Exception {
+        commit(outbox, queue, Collections.nCopies(6, "x".repeat(900_000)));
+        List<Integer> rowsAtEachPut = new CopyOnWriteArrayList<>();
+        QueueOrder<byte[]> counting = QueueOrder.priority(item -> {
+            rowsAtEachPut.add(rows());
+            return 0;
+        });
+
+        closeAfterTest(
+                outbox.withQueueOptions(path -> WorkQueueOptions.of(counting)).startRelay());
+
+        awaitRows(0);
+        assertThat(rowsAtEachPut).containsExactly(6, 6, 6, 6, 2, 2);
+    }
+
+    @Test
+    void aQueueThatOnlyTheRelayFeedsGetsItsMeters() throws SQLException {
+        commit(outbox, queue, List.of("for a queue that has been renamed"));
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        application(client, source).run(context -> {
+            context.getBean("batonQueueMetrics", MeterBinder.class).bindTo(meters);
+            awaitItems(queue, 1);
+            assertThat(meters.get("baton.queue.depth")
+                            .tag("queue", queue)
+                            .gauge()
+                            .value())
+                    .isOne();
+        });
+    }
+
+    @Test
+    void theStatusHasTheOverdueTasksOfAnyChrootButNoneWithAnotherMark() throws SQLException {
+        Connection connection = closeAfterTest(source.getConnection());
+        JdbcOutbox former = JdbcOutbox.on(client.namespace("/former"), source);
+        JdbcOutbox marked = outbox.withMark("embedded");
+        former.schedule(connection, queue, "overdue", new byte[1], Instant.MIN);
+        database.update("update baton_outbox_tasks set due_at = 1000");
+        former.schedule(connection, queue, "later", new byte[1], Instant.MAX);
+        former.put(connection, queue, new byte[1]);
+        marked.schedule(connection, queue, "overdue", new byte[1], Instant.MIN);
+        marked.put(connection, queue, new byte[1]);
+
+        OutboxRelay relay = closeAfterTest(outbox.startRelay());
+
+        OutboxStatus expected = new OutboxStatus(2, Optional.of(Instant.ofEpochMilli(1000)));
+        awaitFast().until(relay::lastKnownStatus, Optional.of(expected)::equals);
     }
 
     @Test

@@ -74,6 +74,18 @@ class PostgresOutboxTest extends TaskLoadSuite {
                                 failure -> assertThat(failure.action()).startsWith("Grant")));
     }
 
+    @Test
+    void aMissingGrantToUpdateIsNamed() {
+        database.execute("create role reader login;"
+                + " grant select, insert, delete on baton_outbox, baton_outbox_tasks to reader");
+        application(client, new DriverManagerDataSource(url.replace("user=test", "user=reader")))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .isInstanceOfSatisfying(
+                                BatonConfigurationException.class,
+                                failure -> assertThat(failure.action()).startsWith("Grant")));
+    }
+
     /** A pooler such as PgBouncer would hand the session's level to its other clients. */
     @Test
     void theRelayLowersTheIsolationOfItsTransactionButNotOfTheSession() throws Exception {
