@@ -30,12 +30,19 @@ groups:
         annotations:
           summary: Items of the queue {{ $labels.queue }} have used up their attempts. baton queues --dead shows why.
           runbook_url: docs/recipes/work-queue.md#inspect-and-repair-queues
+      - alert: QueueNotConsumed
+        expr: max by (job, queue) (baton_queue_oldest_age_seconds) > 600 and max by (job, queue) (baton_queue_claimed) == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Items wait in the queue {{ $labels.queue }}, and no consumer takes any. Check that it has a listener.
+          runbook_url: docs/how-to/use-an-outbox.md#when-rows-wait
       - alert: OutboxStuck
         expr: max by (job, table) (baton_outbox_oldest_age_seconds) > 300
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: Committed items wait in {{ $labels.table }}. The log says whether a queue is full or the ensemble is down.
+          summary: Committed items or due tasks wait in {{ $labels.table }}. The log says whether a queue is full or the ensemble is down.
           runbook_url: docs/how-to/use-an-outbox.md#when-rows-wait
       - alert: OutboxStateUnknown
         expr: max by (job, table) (baton_outbox_rows) != max by (job, table) (baton_outbox_rows)

@@ -45,6 +45,19 @@ tests:
       - {expr: *firing, eval_time: 5m, exp_samples: []}
       - {expr: *firing, eval_time: 9m, exp_samples: [{labels: '{alertname="QueueHasDeadLetters"}', value: 1}]}
       - {expr: *firing, eval_time: 14m, exp_samples: []}
+  - name: one queue has no consumer until it gets one, and another has a long backlog
+    interval: 1m
+    input_series:
+      - {series: 'baton_queue_oldest_age_seconds{job="shop",instance="1",queue="old"}', values: 0+60x20}
+      - {series: 'baton_queue_claimed{job="shop",instance="1",queue="old"}', values: 0x15 1x4}
+      - {series: 'baton_queue_oldest_age_seconds{job="shop",instance="2",queue="old"}', values: NaN+0x20}
+      - {series: 'baton_queue_claimed{job="shop",instance="2",queue="old"}', values: NaN+0x20}
+      - {series: 'baton_queue_oldest_age_seconds{job="shop",instance="1",queue="busy"}', values: 3600x20}
+      - {series: 'baton_queue_claimed{job="shop",instance="1",queue="busy"}', values: 4x20}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 10m, exp_samples: []}
+      - {expr: *firing, eval_time: 13m, exp_samples: [{labels: '{alertname="QueueNotConsumed"}', value: 1}]}
+      - {expr: *firing, eval_time: 17m, exp_samples: []}
   - name: a row waits in the outbox, and one instance cannot read the table
     interval: 1m
     input_series:

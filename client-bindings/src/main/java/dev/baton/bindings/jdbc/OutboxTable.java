@@ -152,7 +152,7 @@ record OutboxTable(Table table, String chroot) {
 
     /** Runs the statements with which a relay locks and changes rows, on no row. */
     void rehearse(Connection connection) throws SQLException {
-        var unused = lock(connection, new Scan(BacklogMachine.Source.PASS, 1, 1, 0), 0);
+        var unused = lock(connection, new Scan(BacklogMachine.Source.PASS, 2, 1, 1), 0); // an empty range
         List<OutboxRow> none = List.of(new OutboxRow(Long.MIN_VALUE, "/", OutboxRow.NEW, OutboxRow.NEW, 0, "", null));
         apply(connection, new Settlement(none, none, none), 0);
         tasks().rehearse(connection);

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Gauges for the items that wait in an outbox. They describe the whole table, so all instances report the same values.
+ * Gauges for the {@linkplain OutboxStatus items and due tasks} that wait in an outbox. They cover all chroots, so all instances report the same values.
  * Reading them does not use the database. They are NaN while the relay cannot read the table. This class is
  * thread-safe.
  */
@@ -36,13 +36,14 @@ public final class OutboxMetrics implements MeterBinder {
         Gauge.builder(
                         "baton.outbox.rows",
                         () -> status.get().map(known -> (double) known.rows()).orElse(Double.NaN))
-                .description("Committed items that have not reached their queues yet")
+                .description("Committed items and due tasks that have not reached their queues yet")
                 .tag("table", table)
                 .register(registry);
         Gauge.builder(
                         "baton.outbox.oldest.age",
                         () -> status.get().map(OutboxMetrics::ageSeconds).orElse(Double.NaN))
-                .description("Time since the oldest row in the outbox was written; 0 if there is none")
+                .description(
+                        "Time for which the oldest item or due task in the outbox has been waiting; 0 if there is none")
                 .tag("table", table)
                 .baseUnit("seconds")
                 .register(registry);

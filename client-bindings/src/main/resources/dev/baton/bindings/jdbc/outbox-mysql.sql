@@ -9,6 +9,8 @@ CREATE TABLE IF NOT EXISTS baton_outbox (
     INDEX (retry_at, id)
 ) ENGINE = InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;
 
+-- The id is a hash of chroot, queue_path and task_key. After an UPDATE of one of them, the task still runs, but can be
+-- neither cancelled nor replaced.
 CREATE TABLE IF NOT EXISTS baton_outbox_tasks (
     id BINARY(16) NOT NULL PRIMARY KEY,
     chroot VARCHAR(500) NOT NULL,

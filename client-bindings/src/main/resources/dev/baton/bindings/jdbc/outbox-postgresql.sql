@@ -10,6 +10,8 @@ CREATE TABLE IF NOT EXISTS baton_outbox (
 
 CREATE INDEX IF NOT EXISTS baton_outbox_retry_at ON baton_outbox (retry_at, id);
 
+-- The id is a hash of chroot, queue_path and task_key. After an UPDATE of one of them, the task still runs, but can be
+-- neither cancelled nor replaced.
 CREATE TABLE IF NOT EXISTS baton_outbox_tasks (
     id BYTEA NOT NULL PRIMARY KEY,
     chroot VARCHAR(500) NOT NULL,
