@@ -56,7 +56,7 @@
     <baton.japicmp.phase>none</baton.japicmp.phase>
     <!-- Published modules that bundle libraries in a runnable jar set this to false, to get an SBOM. -->
     <cyclonedx.skip>true</cyclonedx.skip>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -96,7 +96,7 @@
 
     <!-- Run the tests on another JDK: -Dbaton.test.jvm=/path/to/java. Empty means the JDK that runs Maven. -->
     <baton.test.jvm/>
-    <!-- Let Mockito attach its agent, and Netty load its natives, without a warning on newer JDKs. -->
+    <!-- Let Mockito attach its agent, and Netty load its natives, without a warning. -->
     <baton.test.args>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</baton.test.args>
     <!-- Tests are short or mostly idle, so minimal JIT compilation is cheapest. For long runs: -Dbaton.test.jit= -->
     <baton.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</baton.test.jit>
@@ -118,11 +118,11 @@
     <junit.version>6.1.3</junit.version>
     <mockito.version>5.25.0</mockito.version>
     <!-- AssertJ and Mockito depend on different versions, and the agent must match the library. -->
-    <byte-buddy.version>1.18.17</byte-buddy.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
     <jackson.version>2.23.1</jackson.version>
-    <jackson3.version>3.1.10</jackson3.version>
+    <jackson3.version>3.3.1</jackson3.version>
     <micrometer.version>1.18.1</micrometer.version>
     <selenium.version>4.55.0</selenium.version>
     <archunit.version>1.5.1</archunit.version>
@@ -137,12 +137,13 @@
     <zookeeper.jetty.version>9.4.58.v20250814</zookeeper.jetty.version>
     <zookeeper.jline.version>3.25.1</zookeeper.jline.version>
     <curator.version>5.9.0</curator.version>
-    <redisson.version>4.8.0</redisson.version>
+    <redisson.version>4.9.0</redisson.version>
     <kerby.version>2.1.2</kerby.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
-    <!-- The newest Error Prone that runs on JDK 17. -->
-    <errorprone.version>2.42.0</errorprone.version>
+    <!-- From 2.50 on, ReferenceEquality also rejects the deliberate identity comparisons of channels, futures and
+         listeners, and has no option to check only value types. -->
+    <errorprone.version>2.49.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <!-- Warning-level checks take half of the compile time. To see their findings, pass -Derrorprone.warnings= -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
@@ -466,7 +467,6 @@
         </includes>
       </resource>
     </resources>
-    <!-- Newer releases of Surefire, Failsafe, the Enforcer and the source plugin require Maven 3.9. -->
     <pluginManagement>
       <plugins>
         <plugin>
@@ -506,7 +506,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <jvm>${baton.test.jvm}</jvm>
             <argLine>${baton.test.args} ${baton.test.jit}</argLine>
@@ -532,7 +532,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <jvm>${baton.test.jvm}</jvm>
             <argLine>${baton.test.args} ${baton.test.jit}</argLine>
@@ -589,10 +589,10 @@
               <configuration>
                 <rules>
                   <requireJavaVersion>
-                    <version>[17,)</version>
+                    <version>[25,)</version>
                   </requireJavaVersion>
                   <requireMavenVersion>
-                    <version>[3.8,)</version>
+                    <version>[3.10,)</version>
                   </requireMavenVersion>
                   <banDuplicatePomDependencyVersions/>
                   <dependencyConvergence/>
@@ -685,7 +685,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
           <!-- "mvn install" installs the sources of each published module, so that an IDE shows their Javadoc. -->
           <executions>
             <execution>
@@ -728,7 +728,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <executions>
           <!-- Must follow the flatten plugin, whose POM it rewrites. -->
           <execution>
@@ -752,15 +752,7 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
-        <version>0.27.0</version>
-        <dependencies>
-          <!-- The plugin's own version does not run on JDK 25. -->
-          <dependency>
-            <groupId>org.apache.groovy</groupId>
-            <artifactId>groovy-jsr223</artifactId>
-            <version>4.0.32</version>
-          </dependency>
-        </dependencies>
+        <version>1.1.0</version>
         <executions>
           <execution>
             <id>api</id>

@@ -9,8 +9,9 @@ updates:
         update-types: [minor, patch]
     ignore:
       - dependency-name: "dev.baton:*"
-      # Newer versions of Error Prone do not run on JDK 17.
+      # See errorprone.version in pom.xml.
       - dependency-name: "com.google.errorprone:*"
+        versions: [">= 2.50"]
       # The build tests each supported release line of these projects. Adding a line is a manual decision.
       - dependency-name: "org.springframework*:*"
         update-types: ["version-update:semver-major", "version-update:semver-minor"]

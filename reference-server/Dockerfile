@@ -4,17 +4,17 @@
 #   mvn -q -B -ntp -DskipTests -pl tools/cli -am package
 #   docker build -t baton:0.1.0-SNAPSHOT -f reference-server/Dockerfile .
 #
-# The base image needs a shell and glibc. If the JDK image has no jlink, the base image needs Java 17 or later, too.
-ARG JDK=eclipse-temurin:17-jdk
+# The base image needs a shell and glibc. If the JDK image has no jlink, the base image needs Java 25 or later, too.
+ARG JDK=eclipse-temurin:25-jdk
 ARG BASE=debian:12-slim
 
 FROM ${JDK} AS java
 USER 0
-# The last modules are for remote JMX, elliptic curves in TLS, jcmd, Kerberos, the command line's console, and agents.
+# The last modules are for remote JMX, jcmd, Kerberos, the command line's console, and agents.
 RUN mkdir -p /java/opt && if command -v jlink; then jlink --output /java/opt/java \
-        --no-header-files --no-man-pages --compress=2 --add-modules \
+        --no-header-files --no-man-pages --compress=zip-6 --add-modules \
         java.base,java.logging,java.management,java.naming,java.security.sasl,java.xml,jdk.jfr,jdk.management,\
-jdk.unsupported,jdk.management.agent,jdk.crypto.ec,jdk.jcmd,jdk.security.auth,jdk.security.jgss,jdk.httpserver,\
+jdk.unsupported,jdk.management.agent,jdk.jcmd,jdk.security.auth,jdk.security.jgss,jdk.httpserver,\
 java.instrument; fi \
     && find /java -exec touch -h -d '2026-01-01 00:00:00' {} +
 

@@ -23,7 +23,7 @@ body:
     attributes:
       label: Versions
       description: The versions of Baton, Java, the server, and Spring Boot if you use it.
-      placeholder: Baton 0.1.0, Java 21, Apache ZooKeeper 3.9.5
+      placeholder: Baton 0.1.0, Java 25, Apache ZooKeeper 3.9.5
     validations: { required: true }
   - type: textarea
     id: doctor

@@ -23,7 +23,8 @@ jobs:
       - uses: actions/checkout@v6
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
-        with: { distribution: temurin, java-version: 17, cache: maven }
+        with: { distribution: temurin, java-version: 25, cache: maven }
+      - uses: ./.github/actions/maven
       - run: .ci/benchmark --workloads "$WORKLOADS" --members "$MEMBERS"
         env:
           WORKLOADS: ${{ inputs.workloads }}

@@ -17,7 +17,10 @@ jobs:
       - uses: actions/checkout@v6
         with: { persist-credentials: false, fetch-depth: 0 } # .ci/build-released needs an earlier commit
       - uses: actions/setup-java@v5
-        with: { distribution: temurin, java-version: 17, cache: maven }
+        with: { distribution: temurin, java-version: 25, cache: maven }
+      - uses: ./.github/actions/maven
+      - uses: actions/setup-node@v6
+        with: { node-version: 26, package-manager-cache: false }
       - run: .ci/extended --require-containers -Dbaton.full=true
       - if: failure()
         uses: actions/upload-artifact@v7
@@ -34,7 +37,8 @@ jobs:
       - uses: actions/checkout@v6
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
-        with: { distribution: temurin, java-version: 17, cache: maven }
+        with: { distribution: temurin, java-version: 25, cache: maven }
+      - uses: ./.github/actions/maven
       - run: .ci/test-zookeeper ${{ matrix.version }}
 
   simulate:
@@ -45,7 +49,8 @@ jobs:
       - uses: actions/checkout@v6
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
-        with: { distribution: temurin, java-version: 17, cache: maven }
+        with: { distribution: temurin, java-version: 25, cache: maven }
+      - uses: ./.github/actions/maven
       - run: .ci/simulate
 
   native:
@@ -58,4 +63,5 @@ jobs:
       # No cache: the script installs Baton into the local repository, and no other build should pick that up.
       - uses: actions/setup-java@v5
         with: { distribution: graalvm, java-version: 25 }
+      - uses: ./.github/actions/maven
       - run: .ci/native

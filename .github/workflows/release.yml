@@ -19,7 +19,10 @@ jobs:
       - uses: actions/checkout@v6
         with: { persist-credentials: false, fetch-depth: 0 } # .ci/build-released needs an earlier commit
       - uses: actions/setup-java@v5
-        with: { distribution: temurin, java-version: 17 }
+        with: { distribution: temurin, java-version: 25 }
+      - uses: ./.github/actions/maven
+      - uses: actions/setup-node@v6
+        with: { node-version: 26, package-manager-cache: false }
       - run: .ci/check
       - run: .ci/extended --require-containers
       - run: .ci/release upgrade "$GITHUB_REF_NAME"
@@ -34,7 +37,8 @@ jobs:
       - uses: actions/checkout@v6
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
-        with: { distribution: temurin, java-version: 17 }
+        with: { distribution: temurin, java-version: 25 }
+      - uses: ./.github/actions/maven
       - run: .ci/release stage "$GITHUB_REF_NAME"
         env:
           MAVEN_GPG_KEY: ${{ secrets.MAVEN_GPG_KEY }}
@@ -86,7 +90,10 @@ jobs:
       - uses: actions/checkout@v6
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
-        with: { distribution: temurin, java-version: 17 }
+        with: { distribution: temurin, java-version: 25 }
+      - uses: ./.github/actions/maven
+      - uses: actions/setup-node@v6
+        with: { node-version: 26, package-manager-cache: false }
       - run: .ci/install-tools
       - run: .ci/publish-site "$GITHUB_REF_NAME"
         env:

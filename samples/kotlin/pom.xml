@@ -19,8 +19,8 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <baton.module.name>dev.baton.samples.kotlin</baton.module.name>
-    <kotlin.version>2.4.21</kotlin.version>
-    <kotlin.compiler.jvmTarget>17</kotlin.compiler.jvmTarget>
+    <kotlin.version>2.5.0</kotlin.version>
+    <kotlin.compiler.jvmTarget>25</kotlin.compiler.jvmTarget>
     <!-- A daemon would outlive the build. Inside Maven's JVM, the compiler sets idea.* system properties, but Surefire
          restores the earlier properties whenever another module finishes its tests. The compiler then fails with "Could not
          find installation home path", so .mvn/jvm.config defines those properties from the start. -->
@@ -52,7 +52,7 @@
       <dependency>
         <groupId>org.jetbrains</groupId>
         <artifactId>annotations</artifactId>
-        <version>23.0.0</version>
+        <version>26.1.0</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -23,7 +23,7 @@ services:
     healthcheck: { test: pg_isready --host 127.0.0.1 --username shop, interval: 1s, retries: 60 }
 
   inventory-1: &inventory
-    image: &java "${JAVA_IMAGE:-eclipse-temurin:17-jre}"
+    image: &java "${JAVA_IMAGE:-eclipse-temurin:25-jre}"
     volumes: ["./inventory/target/inventory.jar:/app.jar:ro"]
     command: java -jar /app.jar
     depends_on: { database: { condition: service_healthy } }

@@ -144,7 +144,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
-      <version>7.10.1</version>
+      <version>7.12.0</version>
       <optional>true</optional>
     </dependency>
 

@@ -27,7 +27,7 @@
     <spring-cloud-netflix.version>5.0.4</spring-cloud-netflix.version>
     <jasypt.version>4.0.4</jasypt.version>
     <spring-cloud-zookeeper.version>5.0.1</spring-cloud-zookeeper.version>
-    <shedlock.version>7.10.1</shedlock.version>
+    <shedlock.version>7.12.0</shedlock.version>
   </properties>
 
   <dependencyManagement>
@@ -157,7 +157,7 @@
     <dependency>
       <groupId>org.springframework.modulith</groupId>
       <artifactId>spring-modulith-events-core</artifactId>
-      <version>2.1.0</version>
+      <version>2.1.1</version>
       <scope>test</scope>
     </dependency>
     <!-- For StarterComparisonTest. AddOns hides Gateway and Jasypt from the other tests. -->

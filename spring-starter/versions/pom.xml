@@ -14,7 +14,7 @@
   <description>Starts the same application with each supported version of Spring Boot</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <baton.starter>baton-spring-boot-starter</baton.starter>
     <!-- Lets -Dtest name a class of another module. This POM does not inherit the setting from Baton's parent. -->
@@ -137,7 +137,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
-      <version>7.10.1</version>
+      <version>7.12.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -179,7 +179,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
             <!-- For the recorded failure analyses. -->
@@ -257,7 +257,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.9.1</version>
         <executions>
           <execution>
             <id>shared-tests</id>

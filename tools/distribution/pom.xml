@@ -19,7 +19,7 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <baton.module.name>dev.baton.distribution</baton.module.name>
-    <fabric8.version>7.9.0</fabric8.version>
+    <fabric8.version>8.0.0</fabric8.version>
   </properties>
 
   <dependencies>

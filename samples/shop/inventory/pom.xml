@@ -16,7 +16,7 @@
   <version>1</version>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
   </properties>
 
   <dependencyManagement>

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** The calls for which threads are blocked until other clients act, such as lock acquisitions. Thread-safe. */
+@SuppressWarnings("UndefinedEquals") // its collection of futures compares them by identity
 public final class BlockedWaits {
     private final Set<CompletableFuture<?>> calls = ConcurrentHashMap.newKeySet();
     private final Set<Consumer<CompletableFuture<?>>> limits = ConcurrentHashMap.newKeySet();

@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
  * Runs the callbacks that tell a client's holders about their locks and leaderships. They bypass the callback thread,
  * where any blocked callback could keep a holder at work after its successor has started. Thread-safe.
  */
+@SuppressWarnings("UndefinedEquals") // its collection of futures compares them by identity
 public final class HolderCallbacks {
     private final Executor workers;
     private final Set<CompletableFuture<Void>> unfinished = ConcurrentHashMap.newKeySet();

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
  * Renewal starts with the first {@code take}, so that the lease is valid when an item arrives, and stops when the queue
  * is closed and no claim is left. Confined to the event loop.
  */
+@SuppressWarnings("UndefinedEquals") // its collection of futures compares them by identity
 final class OpenClaims {
     private final RecipeContext context;
     private final BatonClient client;

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * immediately, and waits for them only up to its close timeout. After that, their items stay claimed until the session
  * expires.
  */
+@SuppressWarnings("UndefinedEquals") // its collection of futures compares them by identity
 public final class WorkQueueConsumer implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(WorkQueueConsumer.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);

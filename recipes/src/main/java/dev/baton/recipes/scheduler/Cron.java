@@ -63,7 +63,7 @@ final class Cron {
             int to = all || (dash < 0 && slash >= 0)
                     ? max
                     : dash < 0 ? from : number(name, range.substring(dash + 1), names, min);
-            boolean week = names == DAYS;
+            boolean week = names.equals(DAYS);
             String where = " in the cron field '" + part + "'";
             Arguments.between("the " + name + where, from, min, max);
             Arguments.between("the last " + name + where, to, week ? min : from, max);

@@ -23,8 +23,8 @@ public final class BatonEnsemble extends ContainerEnsemble<BatonEnsemble> {
      * Creates an ensemble whose image is built locally on the first start, from the server on the class path. The
      * members log only if Logback is on the class path too.
      *
-     * <p>Building the image requires {@code eclipse-temurin:17-jdk} and {@code debian:12-slim}. Alternatively, set the
-     * system property {@code baton.test.baseImage} to a single local image that has a shell and Java 17 or later.
+     * <p>Building the image requires {@code eclipse-temurin:25-jdk} and {@code debian:12-slim}. Alternatively, set the
+     * system property {@code baton.test.baseImage} to a single local image that has a shell and Java 25 or later.
      */
     public BatonEnsemble() {
         this.image = null;

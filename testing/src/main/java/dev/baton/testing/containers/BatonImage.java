@@ -40,7 +40,7 @@ import org.testcontainers.utility.MountableFile;
  */
 final class BatonImage {
     /**
-     * The system property that names a local image with a shell and Java 17 or later. That image replaces both base
+     * The system property that names a local image with a shell and Java 25 or later. That image replaces both base
      * images in the Dockerfile.
      */
     static final String BASE_PROPERTY = "baton.test.baseImage";
@@ -224,7 +224,7 @@ final class BatonImage {
             throw new IllegalStateException(
                     "cannot build the Baton server image: " + e.getMessage() + ". The build needs the images "
                             + (base == null ? String.join(" and ", baseImages()) : base)
-                            + ". If the Docker engine cannot pull images, load one that has Java 17 and a shell,"
+                            + ". If the Docker engine cannot pull images, load one that has Java 25 and a shell,"
                             + " and set the system property " + BASE_PROPERTY + " to its name.",
                     e);
         }

@@ -66,7 +66,7 @@ final class ContainerLayer {
                 .findFirst()
                 .map(image -> "the Docker engine has no image " + image
                         + (localImage.isPresent() ? "" : ", and cannot pull it")
-                        + ". Name a local image with Java 17 and a shell by -D" + BatonImage.BASE_PROPERTY + "=...");
+                        + ". Name a local image with Java 25 and a shell by -D" + BatonImage.BASE_PROPERTY + "=...");
     }
 
     /** Tries only once, because Testcontainers would keep retrying when no registry is reachable. */

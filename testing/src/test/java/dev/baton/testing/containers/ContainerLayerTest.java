@@ -49,8 +49,8 @@ class ContainerLayerTest {
         ContainerLayer layer =
                 new ContainerLayer(Optional.empty(), Optional::empty, "debian:12-slim"::equals, pulled::add);
         assertThat(layer.notRun()).isEmpty();
-        assertThat(layer.baseImage()).isEqualTo("eclipse-temurin:17-jdk");
-        assertThat(pulled).containsExactly("eclipse-temurin:17-jdk");
+        assertThat(layer.baseImage()).isEqualTo("eclipse-temurin:25-jdk");
+        assertThat(pulled).containsExactly("eclipse-temurin:25-jdk");
     }
 
     @Test
@@ -58,6 +58,6 @@ class ContainerLayerTest {
         ContainerLayer layer = new ContainerLayer(Optional.empty(), Optional::empty, image -> false, image -> false);
         assertThat(layer.notRun().orElseThrow())
                 .startsWith("no container can start: ")
-                .contains("no image eclipse-temurin:17-jdk, and cannot pull it", "-Dbaton.test.baseImage=");
+                .contains("no image eclipse-temurin:25-jdk, and cannot pull it", "-Dbaton.test.baseImage=");
     }
 }

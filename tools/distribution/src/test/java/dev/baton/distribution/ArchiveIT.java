@@ -47,7 +47,7 @@ class ArchiveIT {
     /** The modules of the container image; the command line needs no others. */
     private static final String MODULES =
             "java.base,java.logging,java.management,java.naming,java.security.sasl,java.xml,"
-                    + "jdk.jfr,jdk.management,jdk.unsupported,jdk.crypto.ec,jdk.httpserver";
+                    + "jdk.jfr,jdk.management,jdk.unsupported,jdk.httpserver";
 
     private static final Duration START_MAX = Duration.ofSeconds(120);
 
@@ -94,7 +94,7 @@ class ArchiveIT {
     }
 
     private static Path java() {
-        return runtimes.resolve("Java 17");
+        return runtimes.resolve("Java 25");
     }
 
     @BeforeEach

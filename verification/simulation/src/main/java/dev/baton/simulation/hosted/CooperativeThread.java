@@ -26,6 +26,7 @@ public class CooperativeThread extends Thread {
         this(work, "");
     }
 
+    @SuppressWarnings("this-escape") // setName is final, and the thread has not started
     public CooperativeThread(Runnable work, String name) {
         super(work);
         number = scheduler.newNumber();

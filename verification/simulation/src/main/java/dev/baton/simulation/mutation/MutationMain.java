@@ -104,7 +104,7 @@ public final class MutationMain {
                 "-nowarn",
                 "-proc:none",
                 "--release",
-                "17",
+                "25",
                 "-cp",
                 classPath,
                 "-d",
