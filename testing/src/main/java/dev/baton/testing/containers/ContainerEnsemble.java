@@ -69,6 +69,11 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
     /** Returns the default image for members. The first call may build it. */
     abstract DockerImageName image();
 
+    /** Returns an image whose Java can run the classes of this kit. */
+    DockerImageName proxyImage() {
+        return image();
+    }
+
     abstract SELF self();
 
     /** Sets the number of members, from 1 to 9. The default is 3. */
@@ -130,7 +135,7 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
             networks.add(Network.newNetwork());
             networks.add(Network.newNetwork());
             ids().forEach(id -> disks.add(MemberVolume.create()));
-            proxy = new ProxyContainer(imageOf(1), disks, networks.get(MEMBER_NETWORK), networks.get(CLIENT_NETWORK));
+            proxy = new ProxyContainer(proxyImage(), disks, networks.get(MEMBER_NETWORK), networks.get(CLIENT_NETWORK));
             proxy.start();
             if (growingTokens) {
                 proxy.initializeDisks();

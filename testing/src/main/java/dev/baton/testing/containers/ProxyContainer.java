@@ -25,8 +25,8 @@ import org.testcontainers.utility.MountableFile;
 import org.testcontainers.utility.PathUtils;
 
 /**
- * Runs {@link EnsembleProxy} between the members of an ensemble and their clients. It reuses a member's image, because
- * that already contains Java. It never restarts, so its host ports never change.
+ * Runs {@link EnsembleProxy} between the members of an ensemble and their clients. It never restarts, so its host
+ * ports never change.
  */
 final class ProxyContainer extends GenericContainer<ProxyContainer> {
     /** The proxy's host name, as seen by members and by clients in containers. */
