@@ -42,18 +42,15 @@ public final class AuditedWrites {
     }
 
     private static ServerEvents.@Nullable AuditedWrite describe(Author author, OpRequest request, boolean ok) {
-        if (request instanceof CreateRequest create) {
-            return author.wrote("create", create.path(), typeOf(create), textOf(create.acl()), ok);
-        } else if (request instanceof Delete.Request delete) {
-            return author.wrote("delete", delete.path(), "", "", ok);
-        } else if (request instanceof SetData.Request change) {
-            return author.wrote("setData", change.path(), "", "", ok);
-        } else if (request instanceof SetAcl.Request change) {
-            return author.wrote("setAcl", change.path(), "", textOf(change.acl()), ok);
-        } else if (request instanceof Reconfig.Request) {
-            return author.wrote("reconfig", "", "", "", ok);
-        }
-        return null;
+        return switch (request) {
+            case CreateRequest create ->
+                author.wrote("create", create.path(), typeOf(create), textOf(create.acl()), ok);
+            case Delete.Request delete -> author.wrote("delete", delete.path(), "", "", ok);
+            case SetData.Request change -> author.wrote("setData", change.path(), "", "", ok);
+            case SetAcl.Request change -> author.wrote("setAcl", change.path(), "", textOf(change.acl()), ok);
+            case Reconfig.Request _ -> author.wrote("reconfig", "", "", "", ok);
+            default -> null;
+        };
     }
 
     private record Author(long sessionId, String users, String address) {

@@ -145,19 +145,15 @@ public final class WriteStages {
 
     /** Returns the path that a write changes; for a multi, the path of its first operation. */
     private static String pathOf(OpRequest request) {
-        if (request instanceof CreateRequest create) {
-            return create.path();
-        } else if (request instanceof SetData.Request change) {
-            return change.path();
-        } else if (request instanceof Delete.Request delete) {
-            return delete.path();
-        } else if (request instanceof SetAcl.Request change) {
-            return change.path();
-        } else if (request instanceof Check.Request check) {
-            return check.path();
-        } else if (request instanceof Multi.Request multi && !multi.ops().isEmpty()) {
-            return pathOf(multi.ops().get(0));
-        }
-        return "";
+        return switch (request) {
+            case CreateRequest create -> create.path();
+            case SetData.Request change -> change.path();
+            case Delete.Request delete -> delete.path();
+            case SetAcl.Request change -> change.path();
+            case Check.Request check -> check.path();
+            case Multi.Request multi
+            when !multi.ops().isEmpty() -> pathOf(multi.ops().getFirst());
+            default -> "";
+        };
     }
 }

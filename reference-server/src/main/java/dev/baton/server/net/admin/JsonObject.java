@@ -49,33 +49,29 @@ public final class JsonObject {
     }
 
     private static void write(@Nullable Object value, JsonGenerator out) throws IOException {
-        if (value == null) {
-            out.writeNull();
-        } else if (value instanceof JsonObject object) {
-            write(object.members, out);
-        } else if (value instanceof Map<?, ?> map) {
-            out.writeStartObject();
-            for (Map.Entry<?, ?> member : map.entrySet()) {
-                out.writeFieldName(member.getKey().toString());
-                write(member.getValue(), out);
+        switch (value) {
+            case null -> out.writeNull();
+            case JsonObject object -> write(object.members, out);
+            case Map<?, ?> map -> {
+                out.writeStartObject();
+                for (Map.Entry<?, ?> member : map.entrySet()) {
+                    out.writeFieldName(member.getKey().toString());
+                    write(member.getValue(), out);
+                }
+                out.writeEndObject();
             }
-            out.writeEndObject();
-        } else if (value instanceof Collection<?> list) {
-            out.writeStartArray();
-            for (Object element : list) {
-                write(element, out);
+            case Collection<?> list -> {
+                out.writeStartArray();
+                for (Object element : list) {
+                    write(element, out);
+                }
+                out.writeEndArray();
             }
-            out.writeEndArray();
-        } else if (value instanceof Boolean flag) {
-            out.writeBoolean(flag);
-        } else if (value instanceof Double number && number.isNaN()) {
-            out.writeString("NaN");
-        } else if (value instanceof Double number) {
-            out.writeNumber(number);
-        } else if (value instanceof Number number) {
-            out.writeNumber(number.longValue());
-        } else {
-            out.writeString(value.toString());
+            case Boolean flag -> out.writeBoolean(flag);
+            case Double number when number.isNaN() -> out.writeString("NaN");
+            case Double number -> out.writeNumber(number);
+            case Number number -> out.writeNumber(number.longValue());
+            default -> out.writeString(value.toString());
         }
     }
 }
