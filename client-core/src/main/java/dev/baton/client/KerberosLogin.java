@@ -1,8 +1,7 @@
 package dev.baton.client;
 
-import java.security.PrivilegedActionException;
-import java.security.PrivilegedExceptionAction;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import javax.security.auth.Subject;
 import javax.security.auth.kerberos.KerberosTicket;
 import javax.security.auth.login.AppConfigurationEntry;
@@ -51,13 +50,12 @@ final class KerberosLogin implements SaslOptions.Mechanism {
 
     @Override
     public SaslClient start(String host) throws SaslException {
-        PrivilegedExceptionAction<SaslClient> create = () -> create(host);
         try {
             Subject subject = subject();
-            return new SubjectClient(subject, Subject.doAs(subject, create));
+            return new SubjectClient(subject, Subject.callAs(subject, () -> create(host)));
         } catch (LoginException e) {
             throw new SaslException("Kerberos login failed: " + e.getMessage(), e);
-        } catch (PrivilegedActionException e) {
+        } catch (CompletionException e) {
             throw new SaslException("cannot obtain Kerberos credentials for the connection", e.getCause());
         }
     }
@@ -117,11 +115,13 @@ final class KerberosLogin implements SaslOptions.Mechanism {
 
         @Override
         public byte @Nullable [] evaluateChallenge(byte[] challenge) throws SaslException {
-            PrivilegedExceptionAction<byte[]> evaluate = () -> client.evaluateChallenge(challenge);
             try {
-                return Subject.doAs(subject, evaluate);
-            } catch (PrivilegedActionException e) {
-                throw (SaslException) e.getException();
+                return Subject.callAs(subject, () -> client.evaluateChallenge(challenge));
+            } catch (CompletionException e) {
+                if (e.getCause() instanceof SaslException failure) {
+                    throw failure;
+                }
+                throw e;
             }
         }
 

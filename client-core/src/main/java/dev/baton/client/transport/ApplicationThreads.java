@@ -1,7 +1,6 @@
 package dev.baton.client.transport;
 
 import java.lang.ref.WeakReference;
-import java.security.PrivilegedAction;
 import java.util.Map;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  * would prevent their own application from being unloaded.
  */
 public final class ApplicationThreads {
-    /** JDK 24 removed the access control context that a thread inherits (JEP 486). */
-    private static final boolean INHERITS_ACCESS_CONTEXT = Runtime.version().feature() < 24;
-
     // guarded by the class
     private static final Map<@Nullable ClassLoader, ApplicationThreads> BY_LOADER = new WeakHashMap<>();
 
@@ -68,24 +64,21 @@ public final class ApplicationThreads {
     }
 
     /** Creates a daemon thread that belongs to no application. */
-    @SuppressWarnings({"removal", "ThreadPriorityCheck"})
     static Thread newDetachedThread(String name, Runnable task) {
-        PrivilegedAction<Thread> create = () -> {
-            Thread thread = new Thread(rootGroup(), task, name, 0, /* inheritThreadLocals= */ false);
-            thread.setContextClassLoader(ApplicationThreads.class.getClassLoader());
-            thread.setPriority(Thread.NORM_PRIORITY);
-            thread.setDaemon(true);
-            return thread;
-        };
-        // A new thread inherits an access control context that refers to the class loader of every method on the
-        // caller's stack, even without a security manager. Create the thread in a privileged action, which keeps the
-        // caller's stack out of that context.
-        return INHERITS_ACCESS_CONTEXT ? java.security.AccessController.doPrivileged(create) : create.run();
+        Thread thread = Thread.ofPlatform()
+                .group(rootGroup())
+                .name(name)
+                .inheritInheritableThreadLocals(false)
+                .priority(Thread.NORM_PRIORITY)
+                .daemon()
+                .unstarted(task);
+        thread.setContextClassLoader(ApplicationThreads.class.getClassLoader());
+        return thread;
     }
 
     /**
      * Returns the root thread group. The caller's group is unsuitable because it may belong to an application and be
-     * interrupted or destroyed with it.
+     * interrupted with it.
      */
     private static ThreadGroup rootGroup() {
         ThreadGroup group = Thread.currentThread().getThreadGroup();

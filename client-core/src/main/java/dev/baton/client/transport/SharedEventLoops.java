@@ -46,7 +46,7 @@ final class SharedEventLoops {
         }
     }
 
-    /** Uses NIO everywhere, because a native library would make JDK 24 and later print warnings in each application. */
+    /** Uses NIO everywhere, because a native library would make the JVM print warnings in each application. */
     private static EventLoopGroup newGroup(ThreadFactory threads) {
         return new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());
     }

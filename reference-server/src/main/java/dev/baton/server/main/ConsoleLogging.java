@@ -16,7 +16,6 @@ import ch.qos.logback.core.util.OptionHelper;
 import java.io.File;
 import java.net.URI;
 import java.net.URL;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -80,8 +79,6 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
         LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(context);
         encoder.setLayout(line);
-        // The default charset of JDK 17 depends on the locale, and is ASCII for many services.
-        encoder.setCharset(StandardCharsets.UTF_8);
         encoder.start();
         return encoder;
     }

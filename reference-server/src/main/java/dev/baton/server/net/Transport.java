@@ -22,7 +22,7 @@ public enum Transport {
         try {
             return Epoll.isAvailable() ? EPOLL : NIO;
         } catch (NoClassDefFoundError e) {
-            // The test kit leaves epoll out, because even a failed attempt to load it makes JDK 24 and later warn.
+            // The test kit leaves epoll out, because even a failed attempt to load it makes the JVM warn.
             return NIO;
         }
     }

@@ -41,12 +41,6 @@ class ConsoleLoggingTest {
     }
 
     @Test
-    void theLogIsUtf8WhateverTheDefaultCharset() {
-        assertThat(ConsoleLogging.encoder(context, new ConsoleLogging.Line()).getCharset())
-                .isEqualTo(StandardCharsets.UTF_8);
-    }
-
-    @Test
     void writesOneLineWithShortNames() {
         assertThat(line("dev.baton.server.BatonServer", Level.INFO, "serving", null))
                 .matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}(Z|[+-]\\d\\d:\\d\\d) INFO  \\[main\\]"

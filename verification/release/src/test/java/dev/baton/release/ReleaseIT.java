@@ -148,7 +148,7 @@ class ReleaseIT {
                 .contains(
                         "META-INF/maven/io.netty/in-" + artifact + "/netty-handler/pom.properties",
                         "META-INF/THIRD-PARTY")
-                // Even a failed attempt to load epoll makes JDK 24 and later warn.
+                // Even a failed attempt to load epoll makes the JVM warn.
                 .noneMatch(name -> name.contains("/epoll/"))
                 .noneMatch(name ->
                         name.matches("(io|org)/.*|META-INF/(native/.*|io\\.netty.*|services/(?!dev\\.baton).+)"));

@@ -1,10 +1,9 @@
 package dev.baton.server.net.sasl;
 
-import java.security.PrivilegedActionException;
-import java.security.PrivilegedExceptionAction;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
@@ -114,15 +113,14 @@ public final class KerberosAcceptor implements SaslMechanism {
 
     @Override
     public SaslServer start(Consumer<String> claimedUser) throws SaslException {
-        PrivilegedExceptionAction<SaslServer> create =
-                () -> Sasl.createSaslServer(MECHANISM, service, host, Map.of(), this::answer);
         try {
-            SaslServer server = Subject.doAs(subject, create);
+            SaslServer server = Subject.callAs(
+                    subject, () -> Sasl.createSaslServer(MECHANISM, service, host, Map.of(), this::answer));
             if (server == null) {
                 throw new SaslException(MECHANISM + " is not available in this JDK; add the module jdk.security.jgss");
             }
             return server;
-        } catch (PrivilegedActionException e) {
+        } catch (CompletionException e) {
             throw new SaslException("cannot start the Kerberos exchange", e.getCause());
         }
     }

@@ -1,10 +1,10 @@
 package dev.baton.server.net.sasl;
 
-import java.security.PrivilegedActionException;
-import java.security.PrivilegedExceptionAction;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -92,15 +92,15 @@ public final class KerberosInitiator implements SaslLogin {
     @Override
     public Begun begin(String host) throws SaslException {
         String peer = serviceHost.equals(ANY_HOST) ? host.toLowerCase(Locale.ROOT) : serviceHost;
-        // The first token needs a ticket for the service. The JDK keeps this ticket in the subject.
-        PrivilegedExceptionAction<Begun> first = () -> first(peer);
         try {
-            return Subject.doAs(subject(), first);
+            // The first token needs a ticket for the service. The JDK keeps this ticket in the subject.
+            return Subject.callAs(subject(), () -> first(peer));
         } catch (LoginException e) {
             throw new SaslException(report("a Kerberos ticket", e, KEYS), e);
-        } catch (PrivilegedActionException e) {
+        } catch (CompletionException e) {
             String ticket = "a Kerberos ticket for " + service + "/" + peer;
-            throw new SaslException(report(ticket, e.getException(), "quorum.auth.kerberos.servicePrincipal"), e);
+            throw new SaslException(
+                    report(ticket, Objects.requireNonNull(e.getCause()), "quorum.auth.kerberos.servicePrincipal"), e);
         }
     }
 

@@ -94,7 +94,7 @@ public interface Terminal {
 
     /**
      * Returns whether a test for terminals succeeds on the standard streams. Asks {@code sh}, because
-     * {@link System#console} is null for {@code baton ... | tee log}, and non-null even without a terminal on JDK 22 to 24.
+     * {@link System#console} is null for {@code baton ... | tee log}.
      */
     private static boolean askShell(String test) {
         try {

@@ -66,7 +66,7 @@ final class VirtualThreadsProgram {
         }
     }
 
-    /** Blocks in a class initializer, which pins the carrier thread on every JDK. */
+    /** Blocks in a class initializer, which pins the carrier thread. */
     private static final class Pinning {
         static {
             UNPINNED.join();
@@ -94,7 +94,7 @@ final class VirtualThreadsProgram {
             program.manyThreads();
             program.waitsForTheServer("close", client::close);
         }
-        System.out.println("all checks have passed on JDK " + Runtime.version().feature());
+        System.out.println("all checks have passed");
     }
 
     private static void theCheckFindsAPinnedCarrier() throws Exception {
@@ -243,7 +243,7 @@ final class VirtualThreadsProgram {
         running.join();
     }
 
-    private static Running waiting(String name, Call call) throws ReflectiveOperationException {
+    private static Running waiting(String name, Call call) {
         Running running = start(call);
         Awaitility.await(name)
                 .pollInterval(Duration.ofMillis(10))
@@ -254,16 +254,11 @@ final class VirtualThreadsProgram {
         return running;
     }
 
-    /** Starts a virtual thread by reflection, because the tests are compiled for Java 17. */
-    private static Running start(Call call) throws ReflectiveOperationException {
+    private static Running start(Call call) {
         FutureTask<Void> result = new FutureTask<>(() -> {
             call.run();
             return null;
         });
-        return new Running(
-                (Thread) Thread.class
-                        .getMethod("startVirtualThread", Runnable.class)
-                        .invoke(null, result),
-                result);
+        return new Running(Thread.startVirtualThread(result), result);
     }
 }
