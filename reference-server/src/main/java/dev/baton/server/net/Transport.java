@@ -34,18 +34,20 @@ public enum Transport {
         };
     }
 
+    // Not a switch expression, here and below: to verify its common type, the JVM would load epoll's classes, which
+    // the test kit lacks.
     ServerChannel newServerChannel() {
-        return switch (this) {
-            case EPOLL -> new EpollServerSocketChannel();
-            case NIO -> new NioServerSocketChannel();
-        };
+        if (this == EPOLL) {
+            return new EpollServerSocketChannel();
+        }
+        return new NioServerSocketChannel();
     }
 
     SocketChannel newSocketChannel() {
-        return switch (this) {
-            case EPOLL -> new EpollSocketChannel();
-            case NIO -> new NioSocketChannel();
-        };
+        if (this == EPOLL) {
+            return new EpollSocketChannel();
+        }
+        return new NioSocketChannel();
     }
 
     /** Returns the transport's name as shown in the log. */
