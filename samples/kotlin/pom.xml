@@ -110,6 +110,10 @@
             </goals>
             <configuration>
               <skip>${skipTests}</skip>
+              <!-- That file system uses sun.misc.Unsafe, about which the JVM warns. -->
+              <args>
+                <arg>-Xuse-fast-jar-file-system=false</arg>
+              </args>
             </configuration>
           </execution>
         </executions>
