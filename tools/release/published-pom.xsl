@@ -11,7 +11,7 @@
   <xsl:strip-space elements="*"/>
 
   <!-- The oldest Spring Boot of each starter. -->
-  <xsl:variable name="spring-boot3">3.4.0</xsl:variable>
+  <xsl:variable name="spring-boot3">3.4.4</xsl:variable>
   <xsl:variable name="spring-boot4">4.0.0</xsl:variable>
   <!-- What the older of the two has. Take a newer patch release only to avoid a known vulnerability. -->
   <xsl:variable name="jackson">2.18.1</xsl:variable>

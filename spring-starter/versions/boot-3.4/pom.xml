@@ -15,11 +15,23 @@
   <name>Baton Spring Versions: Spring Boot 3.4</name>
 
   <properties>
-    <!-- The oldest supported releases, because Spring also adds methods in patch releases. -->
-    <spring-boot.version>3.4.0</spring-boot.version>
+    <!-- The oldest supported releases, because Spring also adds methods in patch releases.
+         Before 3.4.4, Spring cannot read the class files of Java 25. -->
+    <spring-boot.version>3.4.4</spring-boot.version>
     <spring-cloud.version>2024.0.0</spring-cloud.version>
     <baton.starter>baton-spring-boot3-starter</baton.starter>
   </properties>
+
+  <!-- Mockito cannot run on Java 25 with the Byte Buddy of Spring Boot 3.4. -->
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>net.bytebuddy</groupId>
+        <artifactId>byte-buddy</artifactId>
+        <version>1.18.18</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <build>
     <plugins>

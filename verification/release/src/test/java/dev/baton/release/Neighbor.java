@@ -33,7 +33,7 @@ enum Neighbor {
                     "ch.qos.logback:logback-classic:1.5.21"),
             List.of("KitTest", "ReactorNettyTest")),
 
-    OLDEST_BOOT_3("baton-spring-boot3-starter", "3.4.0"),
+    OLDEST_BOOT_3("baton-spring-boot3-starter", "3.4.4"),
     OLDEST_BOOT_4("baton-spring-boot-starter", "4.0.0"),
 
     /** Embeds the server on purpose, and so has its classes twice. */

@@ -23,7 +23,8 @@ final class SpringBootVersionCheck implements ApplicationListener<ApplicationEnv
 
     /** The starters, each with a regular expression for the versions that it supports. */
     private enum Starter {
-        BOOT3("baton-spring-boot3-starter", "3\\.[45]\\..*"),
+        // Before 3.4.4, Spring cannot read the class files of Java 25.
+        BOOT3("baton-spring-boot3-starter", "3\\.(4\\.([4-9]|\\d\\d)|5\\.).*"),
         BOOT4("baton-spring-boot-starter", "4\\..*");
 
         private final String artifact;

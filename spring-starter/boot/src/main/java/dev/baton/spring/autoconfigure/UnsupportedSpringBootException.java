@@ -15,7 +15,7 @@ final class UnsupportedSpringBootException extends RuntimeException {
         super("the class path has Spring Boot " + springBoot
                 + (present.isEmpty() ? "" : " with " + String.join(" and ", present)));
         if (needed == null) {
-            action = "Use Spring Boot 4.x with dev.baton:baton-spring-boot-starter, or Spring Boot 3.4 or 3.5 with"
+            action = "Use Spring Boot 4.x with dev.baton:baton-spring-boot-starter, or Spring Boot 3.4.4 to 3.5 with"
                     + " dev.baton:baton-spring-boot3-starter.";
         } else if (present.contains(needed)) {
             action = "Keep only dev.baton:" + needed + ", and remove the other starter.";

@@ -123,7 +123,7 @@ class FailureAnalysesTest {
         "starter-for-boot-4, 3.5.16, baton-spring-boot-starter",
         "starter-for-boot-3, 4.2.0, baton-spring-boot3-starter",
         "both-starters, 4.2.0, baton-spring-boot-starter baton-spring-boot3-starter",
-        "old-spring-boot, 3.3.13, baton-spring-boot3-starter"
+        "old-spring-boot, 3.4.3, baton-spring-boot3-starter"
     })
     void anUnsupportedVersion(String name, String springBoot, String starters) throws IOException {
         RuntimeException failure = catchThrowableOfType(
@@ -134,7 +134,8 @@ class FailureAnalysesTest {
 
     @Test
     void aSupportedVersion() {
-        SpringBootVersionCheck.check("3.4.0", List.of("baton-spring-boot3-starter"));
+        SpringBootVersionCheck.check("3.4.4", List.of("baton-spring-boot3-starter"));
+        SpringBootVersionCheck.check("3.4.13", List.of("baton-spring-boot3-starter"));
         SpringBootVersionCheck.check("3.5.16", List.of("baton-spring-boot3-starter"));
         SpringBootVersionCheck.check("4.2.0", List.of("baton-spring-boot-starter"));
         SpringBootVersionCheck.check("4.2.0", List.of());
