@@ -108,7 +108,8 @@ public final class DatabaseServer implements AutoCloseable {
                             "--skip-grant-tables",
                             "--innodb-stats-persistent=0",
                             "--innodb-log-file-size=8M"));
-            return new DatabaseServer(server, "jdbc:mariadb://127.0.0.1:" + port + "/shop?user=test", log);
+            return new DatabaseServer(
+                    server, "jdbc:mariadb://127.0.0.1:" + port + "/shop?user=test&sslMode=disable", log);
         }
     }
 

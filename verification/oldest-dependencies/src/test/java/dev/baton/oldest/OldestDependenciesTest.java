@@ -59,6 +59,8 @@ class OldestDependenciesTest {
                         .filter(type -> !type.getPackageName().equals("dev.baton.server.main"))
                         .flatMap(type -> type.getAccessesFromSelf().stream())
                         .filter(access -> isLibrary(access.getTargetOwner()))
+                        // ArchUnit does not find this method of Object on an interface.
+                        .filter(access -> !access.getName().equals("getClass"))
                         .filter(access -> access.getTarget().resolveMember().isEmpty())
                         .map(JavaAccess::getDescription)
                         .toList();
