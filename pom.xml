@@ -754,6 +754,14 @@
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
         <version>1.1.0</version>
+        <dependencies>
+          <!-- The plugin's own version does not run on JDK 25. -->
+          <dependency>
+            <groupId>org.apache.groovy</groupId>
+            <artifactId>groovy-jsr223</artifactId>
+            <version>6.0.2</version>
+          </dependency>
+        </dependencies>
         <executions>
           <execution>
             <id>api</id>

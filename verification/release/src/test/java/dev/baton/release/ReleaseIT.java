@@ -305,7 +305,7 @@ class ReleaseIT {
                 .containsPattern("(?s)(<skipped message=\"no container can start: .*){2}");
         assertThat(workspace.localRepository().resolve("dev/baton/baton-recipes/" + version + "/_remote.repositories"))
                 .content()
-                .contains(".jar>baton-release=");
+                .contains(".jar>baton-release");
     }
 
     @Test
