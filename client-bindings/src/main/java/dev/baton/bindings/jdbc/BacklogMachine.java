@@ -259,8 +259,8 @@ final class BacklogMachine {
             cursor = part.scan().toLine() + 1;
             return;
         }
-        long last = part.rows().get(part.rows().size() - 1).line();
-        if (last != part.rows().get(0).line()) {
+        long last = part.rows().getLast().line();
+        if (last != part.rows().getFirst().line()) {
             cursor = last; // that line has had only a part of a scan
         } else {
             cursor = last + 1;

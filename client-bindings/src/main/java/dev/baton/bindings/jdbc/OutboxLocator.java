@@ -64,9 +64,11 @@ final class OutboxLocator {
 
     /** Creates a daemon thread that inherits no tenant from the current one. */
     static Thread newThread(Runnable task, String name) {
-        Thread thread = new Thread(null, task, name, 0, /* inheritThreadLocals= */ false);
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform()
+                .name(name)
+                .daemon()
+                .inheritInheritableThreadLocals(false)
+                .unstarted(task);
     }
 
     /** Takes note that a relay reads from the data source, or is about to. */
@@ -186,7 +188,7 @@ final class OutboxLocator {
     private void lookUp(Lookup lookup, @Nullable OutboxLocation known) {
         AtomicReference<OutboxLocation> found = new AtomicReference<>();
         try (Connection connection = database.getConnection();
-                NetworkTimeout unused = NetworkTimeout.set(connection, NETWORK_TIMEOUT)) {
+                NetworkTimeout _ = NetworkTimeout.set(connection, NETWORK_TIMEOUT)) {
             // The commit keeps the settings that a pool has made in a transaction that it left open.
             Table.inTransaction(connection, transaction -> {
                 found.set(known != null && known.isConfirmedBy(transaction) ? known : find(transaction));

@@ -5,8 +5,8 @@ import dev.baton.bindings.jdbc.BacklogMachine.Outcome;
 import dev.baton.bindings.jdbc.BacklogMachine.Plan;
 import dev.baton.bindings.jdbc.BacklogMachine.Scan;
 import dev.baton.bindings.jdbc.BacklogMachine.Turn;
-import dev.baton.bindings.jdbc.RelayMachine.Command;
 import dev.baton.bindings.jdbc.RelayMachine.Round;
+import dev.baton.bindings.jdbc.RelayMachine.Stop;
 import dev.baton.bindings.jdbc.RelayMachine.Wait;
 import dev.baton.client.BatonClient;
 import dev.baton.client.event.ConnectionState;
@@ -87,7 +87,7 @@ public final class OutboxRelay implements AutoCloseable {
     }
 
     private void run() {
-        try (ListenerRegistration unused = client.addConnectionStateListener(change -> wakeUp())) {
+        try (ListenerRegistration _ = client.addConnectionStateListener(_ -> wakeUp())) {
             for (long waitNanos = 0; !stopped; ) {
                 if (wakeUps.poll(waitNanos, TimeUnit.NANOSECONDS) != null) {
                     machine.wokenUp();
@@ -95,14 +95,11 @@ public final class OutboxRelay implements AutoCloseable {
                 if (closing) {
                     machine.close(System.nanoTime());
                 }
-                Command command = machine.next(System.nanoTime(), client.state() == ConnectionState.CONNECTED);
-                if (command instanceof Round round) {
-                    execute(round);
-                    waitNanos = 0;
-                } else if (command instanceof Wait wait) {
-                    waitNanos = wait.nanos();
-                } else {
-                    return;
+                waitNanos = 0;
+                switch (machine.next(System.nanoTime(), client.state() == ConnectionState.CONNECTED)) {
+                    case Round round -> execute(round);
+                    case Wait(long nanos) -> waitNanos = nanos;
+                    case Stop _ -> stopped = true;
                 }
             }
         } catch (InterruptedException e) {
@@ -114,7 +111,7 @@ public final class OutboxRelay implements AutoCloseable {
 
     private void execute(Round round) {
         try (Connection connection = locator.database.getConnection();
-                NetworkTimeout unused = NetworkTimeout.set(connection, OutboxLocator.NETWORK_TIMEOUT)) {
+                NetworkTimeout _ = NetworkTimeout.set(connection, OutboxLocator.NETWORK_TIMEOUT)) {
             OutboxTable table = locator.forRelay(connection);
             if (round.relaysBatch()) {
                 relayBatch(connection, table);

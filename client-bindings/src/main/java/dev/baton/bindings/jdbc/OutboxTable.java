@@ -60,7 +60,7 @@ record OutboxTable(Table table, String chroot) {
 
     private OutboxRow readRow(ResultSet row) throws SQLException {
         String queue = row.getString(2);
-        long line = Math.max(OutboxRow.NEW, Math.min(row.getLong(3), OutboxRow.RETRIES));
+        long line = Math.clamp(row.getLong(3), OutboxRow.NEW, OutboxRow.RETRIES);
         return new OutboxRow(
                 row.getLong(1), queue, line, lineOf(queue), row.getInt(4), row.getString(5), row.getBytes(6));
     }

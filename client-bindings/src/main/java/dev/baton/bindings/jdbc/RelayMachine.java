@@ -97,7 +97,7 @@ final class RelayMachine {
             backlog.expectRowsInLines();
         }
         earliestMoveNanos = more ? nowNanos : nowNanos + gapNanos;
-        moveAtNanos = more ? nowNanos : nowNanos + Math.max(gapNanos, Math.min(untilDueNanos, pollNanos));
+        moveAtNanos = more ? nowNanos : nowNanos + Math.clamp(untilDueNanos, gapNanos, pollNanos);
     }
 
     void failed(long nowNanos) {

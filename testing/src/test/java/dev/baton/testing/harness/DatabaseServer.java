@@ -108,7 +108,8 @@ public final class DatabaseServer implements AutoCloseable {
                     "--innodb-log-file-size=8M"));
             command.addAll(List.of(options));
             Process server = run(log, command);
-            return new DatabaseServer(server, "jdbc:mariadb://127.0.0.1:" + port + "/shop?user=test", log);
+            return new DatabaseServer(
+                    server, "jdbc:mariadb://127.0.0.1:" + port + "/shop?user=test&sslMode=disable", log);
         }
     }
 

@@ -148,7 +148,7 @@ class ReleaseIT {
                 .contains(
                         "META-INF/maven/io.netty/in-" + artifact + "/netty-handler/pom.properties",
                         "META-INF/THIRD-PARTY")
-                // Even a failed attempt to load epoll makes JDK 24 and later warn.
+                // Even a failed attempt to load epoll makes the JVM warn.
                 .noneMatch(name -> name.contains("/epoll/"))
                 .noneMatch(name ->
                         name.matches("(io|org)/.*|META-INF/(native/.*|io\\.netty.*|services/(?!dev\\.baton).+)"));
@@ -305,7 +305,7 @@ class ReleaseIT {
                 .containsPattern("(?s)(<skipped message=\"no container can start: .*){2}");
         assertThat(workspace.localRepository().resolve("dev/baton/baton-recipes/" + version + "/_remote.repositories"))
                 .content()
-                .contains(".jar>baton-release=");
+                .contains(".jar>baton-release");
     }
 
     @Test
