@@ -149,7 +149,7 @@ public final class RequiredTable {
                     + ". If a table is missing, add " + script;
         }
         if (failure instanceof SQLFeatureNotSupportedException) {
-            return "Change the database, or set baton." + kind + ".enabled=false while the application uses it.";
+            return "Set baton." + kind + ".enabled=false only if you cannot change the database.";
         }
         return initialization == SchemaInitialization.ALWAYS
                 ? "Add " + script
