@@ -30,10 +30,14 @@ final class BacklogMachine {
     /** The most bytes from one source in a batch, unless its first item is larger. */
     static final int SCAN_BYTES = 4 << 20;
 
-    /** Each held queue costs a statement in each pass. The rows of further queues are postponed like failed ones. */
+    /** Each held queue costs a request a second, and makes the scans longer. The rows of further queues are postponed like failed ones. */
     static final int HOLDS_MAX = 100;
 
     private static final int WINDOW_MIN = 4;
+
+    /** How often a queue without room has its line scanned, to notice rows that have been deleted or changed. */
+    private static final int TURNS_PER_LOOK = 10;
+
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long FULL_PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
     private static final long REFUSED_PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
@@ -61,8 +65,16 @@ final class BacklogMachine {
     /** A held queue whose room the relay must find out. */
     record Turn(String queue, long line) {}
 
-    /** A command to lock the first rows in a range of lines, including both ends. */
-    record Scan(Source source, long fromLine, long toLine, int limit) {}
+    /**
+     * A command to lock the first rows in a range of lines, including both ends.
+     *
+     * @param skipped lines in that range whose rows the database must not even walk through, in ascending order
+     */
+    record Scan(Source source, long fromLine, long toLine, List<Long> skipped, int limit) {
+        static Scan ofLine(Source source, long line, int limit) {
+            return new Scan(source, line, line, List.of(), limit);
+        }
+    }
 
     /**
      * The rows of a scan that fit into the batch.
@@ -104,8 +116,10 @@ final class BacklogMachine {
         long turnAtNanos;
         long pauseNanos = PAUSE_NANOS_MIN;
 
-        /** Limits the items that are read in vain for a queue that refuses them despite its room, as under a quota. */
+        /** Limits the items that are read in vain for a queue that refuses them despite its room, as an ACL may. */
         int window = WINDOW_MIN;
+
+        int turnsWithoutRoom;
 
         Hold(Turn turn, long nowNanos) {
             this.turn = turn;
@@ -115,6 +129,9 @@ final class BacklogMachine {
 
     /** By the line of the queue. */
     private final NavigableMap<Long, Hold> holds = new TreeMap<>();
+
+    /** The row limits of the lines with large items. InnoDB reads each item of a scan, also if it does not fit. */
+    private final NavigableMap<Long, Integer> limits = new TreeMap<>();
 
     private boolean newRowsExpected;
     private boolean passWanted;
@@ -148,13 +165,18 @@ final class BacklogMachine {
         return holds.values().stream().min(Comparator.comparingLong(hold -> hold.turnAtNanos - nowNanos));
     }
 
-    /** Returns the scans of the next batch, those with the older rows first. */
-    List<Scan> scans(Optional<Turn> turn, int room) {
+    /** Returns the scans of the next batch, those with the older rows first. There may be none. */
+    List<Scan> scans(Optional<Turn> turn, int room, long nowNanos) {
         List<Scan> scans = new ArrayList<>();
-        // One row more than there is room for shows whether the line has ended.
-        turn.map(next -> holds.get(next.line()))
-                .ifPresent(hold -> scans.add(
-                        new Scan(Source.TURN, hold.turn.line(), hold.turn.line(), Math.min(room + 1, hold.window))));
+        Hold hold = turn.map(next -> holds.get(next.line())).orElse(null);
+        if (hold != null && room == 0 && ++hold.turnsWithoutRoom % TURNS_PER_LOOK != 0) {
+            hold.pauseNanos = Math.min(2 * hold.pauseNanos, FULL_PAUSE_NANOS_MAX);
+            hold.turnAtNanos = nowNanos + hold.pauseNanos;
+        } else if (hold != null) {
+            // One row more than there is room for shows whether the line has ended.
+            long line = hold.turn.line();
+            scans.add(Scan.ofLine(Source.TURN, line, Math.min(limitOf(line), Math.min(room + 1, hold.window))));
+        }
         if (cursor > RETRIES && passWanted) {
             passWanted = false;
             cursor = NEW + 1;
@@ -163,15 +185,30 @@ final class BacklogMachine {
             cursor++;
         }
         if (cursor <= RETRIES) {
-            // Stop at the next held line, so that the database never walks through its backlog.
-            Long held = holds.higherKey(cursor);
-            scans.add(new Scan(Source.PASS, cursor, held == null ? RETRIES : held - 1, SCAN_ROWS));
+            // A line with a limit of its own begins a new scan.
+            Long limited = limits.higherKey(cursor);
+            long to = limited == null ? RETRIES : limited - 1;
+            List<Long> held = List.copyOf(holds.subMap(cursor, true, to, true).keySet());
+            scans.add(new Scan(Source.PASS, cursor, to, held, limitOf(cursor)));
         }
         if (newRowsExpected) {
             newRowsExpected = false;
-            scans.add(new Scan(Source.NEW_ROWS, NEW, NEW, SCAN_ROWS));
+            scans.add(Scan.ofLine(Source.NEW_ROWS, NEW, limitOf(NEW)));
         }
         return scans;
+    }
+
+    private int limitOf(long line) {
+        return limits.getOrDefault(line, SCAN_ROWS);
+    }
+
+    private void adaptLimit(Found part) {
+        limits.remove(part.scan().fromLine());
+        long bytes = part.rows().stream().mapToLong(OutboxRow::bytes).sum();
+        long fitting = 1 + (long) SCAN_BYTES * part.rows().size() / Math.max(1, bytes);
+        if (!part.complete() && fitting < SCAN_ROWS) {
+            limits.put(part.rows().getLast().line(), (int) fitting);
+        }
     }
 
     /** Divides the rows that the scans have found. Changes no state. */
@@ -211,6 +248,7 @@ final class BacklogMachine {
             }
         }
         for (Found part : plan.found()) {
+            adaptLimit(part);
             switch (part.scan().source()) {
                 case TURN -> endTurn(part, plan, put, refused, nowNanos);
                 case PASS -> advance(part, postponed);

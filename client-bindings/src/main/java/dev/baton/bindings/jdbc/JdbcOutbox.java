@@ -38,7 +38,7 @@ import javax.sql.DataSource;
  * ensemble or loses the database between the put and the removal of the row.
  *
  * <p>Delayed items and {@linkplain #schedule(Connection, String, String, byte[], Instant) tasks} wait in a second table
- * until they are due. They count neither toward the size limit of their queue nor toward the {@link OutboxStatus}.
+ * until they are due. Until then, they count neither toward the size limit of their queue nor toward the {@link OutboxStatus}.
  *
  * <p>Once a relay has found the tables, all calls write to them whatever the connection's current schema is, and reject
  * a connection to another database. With a schema for each tenant, the tenants therefore share the tables and the keys.

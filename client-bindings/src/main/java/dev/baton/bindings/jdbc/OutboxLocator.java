@@ -204,11 +204,14 @@ final class OutboxLocator {
     private OutboxLocation find(Connection connection) throws SQLException {
         OutboxLocation found = OutboxLocation.find(connection, named);
         if (found.outbox.hasRowsOfOtherMark(connection)) {
+            String remedy = named.chroot().startsWith("/")
+                    ? "To deliver them, run that instance again with baton.outbox.mark-embedded-rows=true."
+                            + " Otherwise delete the rows whose chroot does not begin with a slash"
+                    : "If no other instance uses this database, set baton.outbox.mark-embedded-rows=false to deliver"
+                            + " the unmarked ones";
             LOG.warn(
                     "the outbox has rows that this instance leaves alone, because an instance with an embedded server"
-                            + " marks its rows, and relays only those. If no other instance uses this database, set"
-                            + " baton.outbox.mark-embedded-rows to false for the unmarked rows, or run with the"
-                            + " embedded server again for the marked ones path={}",
+                            + " marks its rows, and relays only those. " + remedy + " path={}",
                     named.table());
         }
         location = found;

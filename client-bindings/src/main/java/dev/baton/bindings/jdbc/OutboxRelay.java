@@ -136,7 +136,10 @@ public final class OutboxRelay implements AutoCloseable {
         BacklogMachine backlog = machine.backlog;
         Optional<Turn> turn = backlog.nextTurn(System.nanoTime());
         int room = turn.map(held -> queues.room(held.queue())).orElse(0);
-        List<Scan> scans = backlog.scans(turn, room);
+        List<Scan> scans = backlog.scans(turn, room, System.nanoTime());
+        if (scans.isEmpty()) {
+            return;
+        }
         atReadCommitted(connection, table, transaction -> {
             List<Found> found = new ArrayList<>();
             for (Scan scan : scans) {

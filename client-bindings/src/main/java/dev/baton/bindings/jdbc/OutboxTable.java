@@ -10,10 +10,12 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The table in which items wait for a relay. Only this class knows how the indexed column {@code retry_at} stores a
@@ -38,6 +40,9 @@ record OutboxTable(Table table, String chroot) {
     /** An SQL expression with its parameters. */
     record Expression(String sql, List<Object> parameters) {}
 
+    /** Values of {@code retry_at}, including both ends. */
+    private record Range(long from, long to) {}
+
     TaskTable tasks() {
         return new TaskTable(this);
     }
@@ -47,15 +52,44 @@ record OutboxTable(Table table, String chroot) {
         table.execute(connection, sql, chroot, queue, item, trace, System.currentTimeMillis(), OutboxRow.NEW);
     }
 
-    /** Locks the first rows in a range of lines that no other transaction has locked. */
+    /** Locks the first rows of a scan that no other transaction has locked. */
     List<OutboxRow> lock(Connection connection, Scan scan, long nowMillis) throws SQLException {
+        List<Range> ranges = new ArrayList<>();
+        long from = scan.fromLine() == OutboxRow.NEW ? -1 : scan.fromLine(); // earlier releases store -1 too
+        for (long skipped : scan.skipped()) {
+            ranges.add(new Range(from, skipped - 1));
+            from = skipped + 1;
+        }
+        ranges.add(new Range(from, scan.toLine() == OutboxRow.RETRIES ? nowMillis : scan.toLine()));
+        List<OutboxRow> rows = new ArrayList<>();
+        for (Range range : ranges.size() == 1 ? ranges : withRows(connection, ranges)) {
+            if (rows.size() < scan.limit()) {
+                rows.addAll(lock(connection, range, scan.limit() - rows.size()));
+            }
+        }
+        return rows;
+    }
+
+    /** Probes the index once for each range. With NOT IN, PostgreSQL would read all the rows between them. */
+    private List<Range> withRows(Connection connection, List<Range> ranges) throws SQLException {
+        String probe = "SELECT MIN(retry_at) FROM " + table + " WHERE retry_at BETWEEN ? AND ?";
+        String sql = String.join(" UNION ALL ", Collections.nCopies(ranges.size(), probe));
+        Object[] ends = ranges.stream()
+                .flatMap(range -> Stream.of(range.from(), range.to()))
+                .toArray();
+        // An empty range yields 0, which lies in none of them.
+        List<Long> firsts = table.query(connection, sql, row -> row.getLong(1), ends);
+        return ranges.stream()
+                .filter(range -> firsts.stream().anyMatch(first -> range.from() <= first && first <= range.to()))
+                .toList();
+    }
+
+    private List<OutboxRow> lock(Connection connection, Range range, int limit) throws SQLException {
         String sql = "SELECT id, queue_path, retry_at, OCTET_LENGTH(payload), trace_context,"
                 + " CASE WHEN OCTET_LENGTH(payload) <= " + SMALL_ITEM_BYTES + " THEN payload END FROM " + table
-                + " WHERE retry_at BETWEEN ? AND ? AND chroot = ? ORDER BY retry_at, id LIMIT " + scan.limit()
+                + " WHERE retry_at BETWEEN ? AND ? AND chroot = ? ORDER BY retry_at, id LIMIT " + limit
                 + " FOR UPDATE SKIP LOCKED";
-        long from = scan.fromLine() == OutboxRow.NEW ? -1 : scan.fromLine(); // earlier releases store -1 too
-        long to = scan.toLine() == OutboxRow.RETRIES ? nowMillis : scan.toLine();
-        return table.query(connection, sql, this::readRow, from, to, chroot);
+        return table.query(connection, sql, this::readRow, range.from(), range.to(), chroot);
     }
 
     private OutboxRow readRow(ResultSet row) throws SQLException {
@@ -152,7 +186,7 @@ record OutboxTable(Table table, String chroot) {
 
     /** Runs the statements with which a relay locks and changes rows, on no row. */
     void rehearse(Connection connection) throws SQLException {
-        var unused = lock(connection, new Scan(BacklogMachine.Source.PASS, 2, 1, 1), 0); // an empty range
+        var unused = lock(connection, new Range(2, 1), 1); // an empty range
         List<OutboxRow> none = List.of(new OutboxRow(Long.MIN_VALUE, "/", OutboxRow.NEW, OutboxRow.NEW, 0, "", null));
         apply(connection, new Settlement(none, none, none), 0);
         tasks().rehearse(connection);

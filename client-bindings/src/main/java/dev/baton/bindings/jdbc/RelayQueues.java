@@ -3,7 +3,6 @@ package dev.baton.bindings.jdbc;
 import dev.baton.bindings.jdbc.BacklogMachine.Outcome;
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.NoAuthException;
-import dev.baton.client.error.QuotaExceededException;
 import dev.baton.client.error.RecipeException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.FailureLog;
@@ -88,11 +87,10 @@ final class RelayQueues {
         }
     }
 
-    /** A lost connection does not count, because an item that is too large for the server can be its cause. */
+    /** A quota or a lost connection does not count, because an item that is too large can be the cause of either. */
     private static boolean concernsQueue(Throwable error) {
         return error instanceof RecipeException // the queue is full, or has used up its sequence numbers
                 || error instanceof NoAuthException
-                || error instanceof QuotaExceededException
                 || error instanceof IllegalStateException; // the queue collides with another
     }
 

@@ -198,8 +198,40 @@ class RelayMachineTest {
 
         Queue renamed = world.queue(ROOMY, 0, 0);
         items.forEach(item -> item.queue = renamed);
-        world.run(ofSeconds(2));
-        assertArrivedWithin(ofSeconds(3), items);
+        world.run(ofSeconds(12));
+        assertArrivedWithin(ofSeconds(12), items);
+    }
+
+    @Test
+    void manyFullQueuesCostFewScansAndDelayNoTask() {
+        RelaySimulation world = new RelaySimulation(1, 1);
+        times(BacklogMachine.HOLDS_MAX, () -> world.put(world.queue(1, 1, 0), 10));
+        world.run(ofSeconds(10));
+
+        world.scans = 0;
+        world.run(ofSeconds(10));
+        assertThat(world.scans).isLessThan(150);
+
+        Queue free = world.queue(ROOMY, 0, 0);
+        List<Item> tasks = times(1_000, () -> world.schedule(free, 10, ZERO));
+        world.wakeUp();
+        world.run(POLL);
+        assertArrivedWithin(ofMillis(200), tasks);
+    }
+
+    @Test
+    void aScanTakesHardlyMoreLargeItemsThanFitAndStillManySmallOnes() {
+        RelaySimulation world = new RelaySimulation(1, 1);
+        Queue large = world.queue(ROOMY, 0, 0);
+        Queue small = world.queue(ROOMY, 0, 0);
+        List<Item> tasks = times(2_000, () -> world.schedule(small, 10, ZERO));
+        List<Item> items = new ArrayList<>(times(1_000, () -> world.put(large, 900_000)));
+        items.addAll(times(1_000, () -> world.schedule(large, 900_000, ZERO)));
+        world.run(ofSeconds(10));
+
+        assertArrivedWithin(ofSeconds(10), items);
+        assertArrivedWithin(ofMillis(500), tasks);
+        assertThat(world.scannedBytes).isLessThan(3_000 * 900_000L);
     }
 
     @Test

@@ -37,6 +37,7 @@ final class RelaySimulation {
     double lostPuts;
     int rounds;
     int scans;
+    long scannedBytes;
     long largestBatchBytes;
 
     /** Overflows during each run, as {@code System.nanoTime()} may. */
@@ -91,7 +92,7 @@ final class RelaySimulation {
                 rounds++;
                 if (random.nextDouble() < databaseFailures) {
                     if (round.relaysBatch()) { // after the machine has given out its scans
-                        machine.backlog.scans(machine.backlog.nextTurn(nowNanos), 1);
+                        machine.backlog.scans(machine.backlog.nextTurn(nowNanos), 1, nowNanos);
                     }
                     machine.failed(nowNanos);
                     return;
@@ -112,7 +113,7 @@ final class RelaySimulation {
             int room = turn.map(held -> queues.get(held.queue()))
                     .map(queue -> queue.maxItems - queue.size)
                     .orElse(0);
-            List<Found> found = backlog.scans(turn, room).stream()
+            List<Found> found = backlog.scans(turn, room, nowNanos).stream()
                     .map(scan -> Found.of(scan, lock(scan)))
                     .toList();
             Plan plan = backlog.plan(found, room);
@@ -260,7 +261,9 @@ final class RelaySimulation {
                 scan.toLine() + (scan.toLine() == OutboxRow.RETRIES ? elapsed().toNanos() : 0);
         return table.tailSet(from).stream()
                 .takeWhile(item -> item.place <= to)
+                .filter(item -> !scan.skipped().contains(item.place))
                 .limit(scan.limit())
+                .peek(item -> scannedBytes += item.bytes)
                 .map(item -> new OutboxRow(
                         item.id,
                         item.queue.path,

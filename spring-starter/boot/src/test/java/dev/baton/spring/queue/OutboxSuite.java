@@ -129,7 +129,7 @@ abstract class OutboxSuite {
             source = new DriverManagerDataSource(url);
             database = new JdbcTemplate(source);
             database.execute("create table orders (id varchar(40) primary key)");
-            server = closeAtEnd(EmbeddedBaton.start());
+            server = closeAtEnd(EmbeddedBaton.start(options -> options.with("enforceQuota", "true")));
             client = closeAtEnd(connect());
             outbox = JdbcOutbox.on(client, source).withPollInterval(OFTEN);
             outbox.createTables();
@@ -796,6 +796,42 @@ abstract class OutboxSuite {
             WorkItem<String> item = consumer.take(PATIENCE);
             assertThat(item.value()).isEqualTo(expected);
             item.ack();
+        }
+    }
+
+    @Test
+    void itemsThatExceedAQuotaBlockNoSmallerOnes() throws Exception {
+        queue = "/limited/queue";
+        client.create("/limited", null);
+        String quota = "/zookeeper/quota/limited";
+        client.create(quota, null);
+        client.create(
+                quota + "/zookeeper_limits", "count=-1,bytes=-1=;byteHardLimit=1000;countHardLimit=-1".getBytes(UTF_8));
+        client.create(quota + "/zookeeper_stats", "count=0,bytes=0".getBytes(UTF_8));
+        commit(outbox, queue, Collections.nCopies(10, "x".repeat(2_000)));
+        closeAfterTest(outbox.startRelay());
+        awaitFast().until(() -> database.queryForObject("select min(retry_at) from baton_outbox", long.class) > 0);
+
+        commit(outbox, queue, List.of("small"));
+        awaitRows(10);
+        assertThat(drain(queue)).containsExactly("small");
+    }
+
+    @Test
+    void theTasksOfFreeQueuesPassBetweenManyFullOnes() throws Exception {
+        JdbcOutbox limited = outbox.withQueueOptions(path -> WorkQueueOptions.DEFAULT.withMaxItems(1));
+        Connection connection = closeAfterTest(source.getConnection());
+        for (int i = 0; i < 200; i++) {
+            limited.put(connection, queue + "-full" + i / 2, new byte[0]);
+        }
+        closeAfterTest(limited.startRelay());
+        awaitRows(100);
+
+        for (int i = 0; i < 10; i++) {
+            limited.schedule(connection, queue + "-" + i, "key", new byte[0], Instant.MIN);
+        }
+        for (int i = 0; i < 10; i++) {
+            awaitItems(queue + "-" + i, 1);
         }
     }
 
