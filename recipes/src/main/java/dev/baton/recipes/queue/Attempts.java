@@ -10,11 +10,9 @@ import java.nio.charset.StandardCharsets;
  * @param count the number of attempts, excluding those in which the item was released
  * @param state a word that says whether the latest attempt has a recorded outcome
  * @param extension what a later release has appended to that word, from a comma up to the next space; usually empty
- * @param error the last error, or an empty string
+ * @param error the last {@link Failure}, or an empty string
  */
 record Attempts(int count, String state, String extension, String error) {
-    static final int ERROR_BYTES_MAX = 1_024;
-
     private static final int BRIEF_ERROR_BYTES_MAX = 200;
     private static final String UNFINISHED = "unfinished";
     private static final String FINISHED = "finished";
@@ -29,8 +27,15 @@ record Attempts(int count, String state, String extension, String error) {
         return new Attempts(count == Integer.MAX_VALUE ? count : count + 1, UNFINISHED, extension, error);
     }
 
-    Attempts failed(String newError) {
-        return new Attempts(count, FINISHED, extension, newError);
+    /** Undoes {@link #begin}, as far as that is known: an attempt that has left no error has ended in a crash. */
+    Attempts beforeBegin() {
+        return new Attempts(count - 1, error.isEmpty() ? UNFINISHED : FINISHED, extension, error);
+    }
+
+    Attempts failed(Failure failure, long nowMillis) {
+        long sinceMillis = Failure.decode(error).sinceMillis();
+        String text = failure.since(sinceMillis != 0 ? sinceMillis : nowMillis).encode();
+        return new Attempts(count, FINISHED, extension, text);
     }
 
     /** Returns these attempts with only the beginning of the error. */
@@ -43,7 +48,7 @@ record Attempts(int count, String state, String extension, String error) {
         return maxAttempts != Integer.MAX_VALUE && count >= maxAttempts;
     }
 
-    /** Returns the error to record in the dead letter of an item that has exhausted its attempts. */
+    /** Returns the {@link Failure} to report for an unclaimed item. */
     String lastError() {
         return unfinished()
                 ? "the consumer crashed or lost its session during attempt " + count

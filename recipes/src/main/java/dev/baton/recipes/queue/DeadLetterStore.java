@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,15 +40,15 @@ import org.jspecify.annotations.Nullable;
  * A queue's dead letters. Confined to the event loop.
  *
  * <p>A dead letter is normally <em>moved</em> to a znode of its own, so that it takes no room in the queue and Curator's
- * consumers do not see it. Its data is a header with the attempts and the error, followed by the item's data. If the
+ * consumers do not see it. Its data is a header with the attempts and the {@link Failure}, followed by the item's data. If the
  * store is full, the item is <em>parked</em> instead: it stays in the queue with a delay that never ends, whose note
  * holds the attempts. Each change to either kind is one transaction.
  */
 final class DeadLetterStore<T> {
     static final long BYTES_MAX = 64L << 20;
+    static final String UNKNOWN_FORMAT = "the dead letter is corrupt or from a later release";
 
     private static final SafeLogger LOG = SafeLogger.of(WorkQueue.class);
-    private static final String UNKNOWN_FORMAT = "the dead letter is corrupt or from a later release";
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
 
     // The transaction that dead-letters an item has five operations, each with a header and a name, and one ACL.
@@ -158,9 +159,9 @@ final class DeadLetterStore<T> {
                 .thenRun(() -> LOG.errorOrWarn(
                         !reported,
                         "an item has used up its attempts and is now a dead letter item={} attempts={} error={}",
-                        claim.itemPath,
+                        claim.itemPath + ItemCodec.describeKey(ItemCodec.keyOf(data)),
                         last.count(),
-                        last.lastError()));
+                        Failure.decode(last.lastError()).error()));
     }
 
     /**
@@ -169,7 +170,7 @@ final class DeadLetterStore<T> {
      */
     private CompletableFuture<Optional<Transaction>> creation(String item, long token, Attempts attempts, byte[] data) {
         int room = context.maxFrameBytes() - reserveBytes(layout) + ERROR_BYTES_MIN - data.length;
-        String error = ErrorText.truncate(attempts.lastError(), Math.max(0, Math.min(room, Attempts.ERROR_BYTES_MAX)));
+        String error = ErrorText.truncate(attempts.lastError(), Math.clamp(room, 0, Failure.BYTES_MAX));
         byte[] letter = new Content(attempts.count(), error, data).encode();
         Transaction creation = client.transaction().create(pathOf(new Name(item, token, letter.length)), letter);
         return QueueLayout.list(client, path).thenCompose(listing -> {
@@ -186,47 +187,69 @@ final class DeadLetterStore<T> {
 
     /** @param refused called for each dead letter that the client may not read. If it throws, the listing fails */
     CompletableFuture<List<DeadLetter<T>>> list(BatonClient view, Consumer<NoAuthException> refused) {
-        List<DeadLetter<T>> letters = new ArrayList<>();
+        return read(view, refused)
+                .thenApply(all -> all.stream().map(Read::content).toList());
+    }
+
+    private record Read<T>(Letter<T> letter, DeadLetter<T> content) {}
+
+    private CompletableFuture<List<Read<T>>> read(BatonClient view, Consumer<NoAuthException> refused) {
+        List<Read<T>> letters = new ArrayList<>();
         return find(view, null)
                 .thenCompose(found -> Batches.forEach(
                         found,
-                        letter -> letter.read().thenAccept(letters::add).exceptionally(error -> {
-                            if (CallbackFuture.unwrapped(error) instanceof NoAuthException refusal) {
-                                refused.accept(refusal);
-                                return null;
-                            }
-                            return Failures.ignoring(NoNodeException.class, error);
-                        })))
+                        letter -> letter.read()
+                                .thenAccept(content -> letters.add(new Read<>(letter, content)))
+                                .exceptionally(error -> {
+                                    if (CallbackFuture.unwrapped(error) instanceof NoAuthException refusal) {
+                                        refused.accept(refusal);
+                                        return null;
+                                    }
+                                    return Failures.ignoring(NoNodeException.class, error);
+                                })))
                 .thenApply(done -> letters.stream()
-                        .sorted(Comparator.comparing(DeadLetter::failedAt))
+                        .sorted(Comparator.comparing(read -> read.content().failedAt()))
                         .toList());
     }
 
     private DeadLetter<T> letterOf(String item, Content content, Stat stat) {
+        ErrorContext where = Failures.context("decode", ZnodePath.child(layout.path, item), client);
         return new DeadLetter<>(
-                item,
+                new FailedItem.Stored<>(item, content.item(), codec, where),
                 content.attempts(),
-                content.error(),
-                Instant.ofEpochMilli(stat.ctime()),
-                () -> valueOf(content.item(), Failures.context("decode", ZnodePath.child(layout.path, item), client)));
-    }
-
-    private T valueOf(byte[] item, ErrorContext decoding) {
-        try {
-            return ItemCodec.valueOf(ItemCodec.decode(item).values().get(0), codec, decoding);
-        } catch (IOException e) {
-            throw Failures.withStackTrace(new MalformedValueException(decoding, UNKNOWN_FORMAT, e));
-        }
+                Failure.decode(content.error()),
+                Instant.ofEpochMilli(stat.ctime()));
     }
 
     /** Requeues the dead letters with the given id, or all of them if it is null, and returns how many there were. */
     CompletableFuture<Integer> requeue(BatonClient view, @Nullable String id) {
-        return forEach(view, id, Letter::requeue);
+        return forEach(find(view, id), Letter::requeue);
+    }
+
+    /** Requeues the dead letters that a filter accepts, and returns how many there were. */
+    CompletableFuture<Integer> requeueIf(BatonClient view, Predicate<? super DeadLetter<T>> filter) {
+        return forEach(findMatches(view, filter), Letter::requeue);
     }
 
     /** Deletes the dead letters with the given id, or all of them if it is null, and returns how many there were. */
     CompletableFuture<Integer> purge(BatonClient view, @Nullable String id) {
-        return forEach(view, id, Letter::purge);
+        return forEach(find(view, id), Letter::purge);
+    }
+
+    /** Deletes the dead letters that a filter accepts, and returns how many there were. */
+    CompletableFuture<Integer> purgeIf(BatonClient view, Predicate<? super DeadLetter<T>> filter) {
+        return forEach(findMatches(view, filter), Letter::purge);
+    }
+
+    private CompletableFuture<List<Letter<T>>> findMatches(BatonClient view, Predicate<? super DeadLetter<T>> filter) {
+        return read(view, refusal -> {
+                    throw refusal;
+                })
+                // The filter is user code.
+                .thenCompose(all -> context.offload(() -> all.stream()
+                        .filter(read -> filter.test(read.content()))
+                        .map(Read::letter)
+                        .toList()));
     }
 
     /**
@@ -234,8 +257,8 @@ final class DeadLetterStore<T> {
      * fails the call, but only after the others.
      */
     private CompletableFuture<Integer> forEach(
-            BatonClient view, @Nullable String id, Function<Letter<T>, CompletableFuture<?>> change) {
-        return find(view, id).thenCompose(letters -> {
+            CompletableFuture<List<Letter<T>>> found, Function<Letter<T>, CompletableFuture<?>> change) {
+        return found.thenCompose(letters -> {
             List<MalformedValueException> unknown = new ArrayList<>();
             CompletableFuture<Integer> count = CompletableFuture.completedFuture(0);
             for (Letter<T> letter : letters) {
@@ -356,9 +379,8 @@ final class DeadLetterStore<T> {
         public CompletableFuture<DeadLetter<T>> read() {
             return view.getDataAsync(notePath).thenCombine(view.getDataAsync(itemPath), (note, item) -> {
                 Attempts last = Attempts.decode(note.text());
-                String error = ErrorText.truncate(last.lastError(), Attempts.ERROR_BYTES_MAX);
                 byte[] data = Objects.requireNonNullElse(item.data(), new byte[0]);
-                return letterOf(id, new Content(last.count(), error, data), note.stat());
+                return letterOf(id, new Content(last.count(), last.lastError(), data), note.stat());
             });
         }
 

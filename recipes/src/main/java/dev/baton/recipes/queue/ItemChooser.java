@@ -72,7 +72,11 @@ final class ItemChooser implements QueueWatch.Target {
     private final Runnable onSlotReleased = this::restoreItemsSetAside;
 
     private QueueIndex index = QueueIndex.ofItems(List.of());
-    private int pauses;
+    private boolean paused;
+
+    /** How many futures {@link #waitUntil} still waits for. */
+    private int waits;
+
     private Timer sweepTimer = Timer.NONE;
     private int failedSweeps;
 
@@ -122,7 +126,7 @@ final class ItemChooser implements QueueWatch.Target {
         if (!index.hasFree() || System.nanoTime() - othersFirstUntilNanos >= 0) {
             index.admitBlocked();
         }
-        if (pauses > 0 || !watch.refresh(!index.hasFree()) || !mayClaim()) {
+        if (waits > 0 || !watch.refresh(paused || !index.hasFree()) || !mayClaim()) {
             return null;
         }
         index.restoreDeferredIfNoneFree();
@@ -140,17 +144,22 @@ final class ItemChooser implements QueueWatch.Target {
 
     private boolean mayClaim() {
         // Claim nothing while the client is closing, because closing the session would look like a consumer crash.
-        return watch.isCurrent() && !context.isClosing();
+        return watch.isCurrent() && !paused && !context.isClosing();
     }
 
-    /** Returns whether the queue is known to have no free item. */
+    /** Returns whether the queue is paused, by the latest event or listing. */
+    boolean isPaused() {
+        return watch.exists(layout.pausedPath, paused);
+    }
+
+    /** Returns whether the queue is known to have no free item, or to be paused. */
     boolean isDrained() {
-        return pauses == 0 && watch.isCurrent() && !index.hasFree();
+        return waits == 0 && watch.isCurrent() && (paused || !index.hasFree());
     }
 
     /** Keeps a place in line for each of the given number of calls, and wakes them when the next item is due. */
     void waitForItems(int calls) {
-        boolean choosing = pauses == 0 && mayClaim();
+        boolean choosing = waits == 0 && mayClaim();
         QueueIndex.Scheduled next = index.firstScheduled();
         if (choosing && calls > 0 && next != null) {
             // The next item is not due yet by our clock, so check that clock against the server's.
@@ -165,10 +174,10 @@ final class ItemChooser implements QueueWatch.Target {
     }
 
     /** Chooses no item until the future has completed. */
-    void pauseUntil(CompletableFuture<?> future) {
-        pauses++;
+    void waitUntil(CompletableFuture<?> future) {
+        waits++;
         future.whenComplete((done, error) -> {
-            pauses--;
+            waits--;
             context.execute(changed);
         });
     }
@@ -281,7 +290,8 @@ final class ItemChooser implements QueueWatch.Target {
         CompletableFuture<Void> tickets =
                 QueueLayout.names(client, layout.waitersPath).thenAccept(line::listed);
         CompletableFuture<List<ItemNote>> notes = layout.listNotes();
-        return CompletableFuture.allOf(items, claims, tickets, notes, layout.collisions.checkTake())
+        CompletableFuture<Void> pause = layout.isPaused(client).thenAccept(listed -> paused = listed);
+        return CompletableFuture.allOf(items, claims, tickets, notes, pause, layout.collisions.checkTake())
                 .thenCompose(done ->
                         indexOf(items.getNow(Optional.empty()), claims.getNow(List.of()), notes.getNow(List.of())));
     }
@@ -315,6 +325,8 @@ final class ItemChooser implements QueueWatch.Target {
         if (node.equals(path)) {
             // Item metadata refers to the czxid of the queue's znode, which we learn only from a listing.
             watch.invalidate();
+        } else if (node.equals(layout.pausedPath)) {
+            paused = exists;
         } else if (parent.equals(path)) {
             applyItem(name, exists);
         } else if (parent.equals(layout.claimPath)) {

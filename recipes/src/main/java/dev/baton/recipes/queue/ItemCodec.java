@@ -10,11 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Encodes items as Curator's {@code ItemSerializer} does: a version, then for each item a type byte, the length and the
  * bytes, then an end byte. A znode usually has one item. Curator stops reading at the end byte, so a trace context can
- * follow it. A later release may append a zero byte and further data.
+ * follow it, and then a zero byte and the key of a task. A later release may append another zero byte and further data.
  */
 final class ItemCodec {
     private static final int VERSION = 0x0001_0001;
@@ -28,20 +29,54 @@ final class ItemCodec {
     record Content(List<byte[]> values, byte[] trailer) {
         /** Returns the trace context, or an empty string. */
         String traceContext() {
-            int end = 0;
+            int end = endOfField(0);
+            return end > TRACE_BYTES_MAX ? "" : new String(trailer, 0, end, StandardCharsets.UTF_8);
+        }
+
+        Optional<String> key() {
+            int start = endOfField(0) + 1;
+            int length = endOfField(start) - start;
+            return length == 0
+                    ? Optional.empty()
+                    : Optional.of(new String(trailer, start, length, StandardCharsets.UTF_8));
+        }
+
+        private int endOfField(int start) {
+            int end = start;
             while (end < trailer.length && trailer[end] != 0) {
                 end++;
             }
-            return end > TRACE_BYTES_MAX ? "" : new String(trailer, 0, end, StandardCharsets.UTF_8);
+            return end;
         }
     }
 
     private ItemCodec() {}
 
-    /** Encodes an item. A trace context that is too long is omitted, because a truncated one would be useless. */
-    static byte[] encode(byte[] item, String traceContext) {
-        byte[] trace = traceContext.getBytes(StandardCharsets.UTF_8);
-        return encode(item, trace.length > TRACE_BYTES_MAX ? new byte[0] : trace);
+    /**
+     * Encodes an item. A trace context that does not fit its field is omitted, because a part of it would be useless.
+     *
+     * @param key empty if there is none. It has no U+0000
+     */
+    static byte[] encode(byte[] item, String traceContext, String key) {
+        boolean fits =
+                traceContext.getBytes(StandardCharsets.UTF_8).length <= TRACE_BYTES_MAX && traceContext.indexOf(0) < 0;
+        String trailer = (fits ? traceContext : "") + (key.isEmpty() ? "" : "\0" + key);
+        return encode(item, trailer.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the key in a znode's data, which may be malformed. */
+    static Optional<String> keyOf(byte[] data) {
+        try {
+            return decode(data).key();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the part of a log line that names a key. A key is user input, and must not begin a line of its own. */
+    static String describeKey(Optional<String> key) {
+        return key.map(text -> ", key=" + text.replaceAll("[\\p{Cc}\\u2028\\u2029]", "?"))
+                .orElse("");
     }
 
     /** Encodes an item with the {@linkplain Content#trailer() trailer} of the one that it replaces. */

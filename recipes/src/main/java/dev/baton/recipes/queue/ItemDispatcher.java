@@ -175,8 +175,9 @@ final class ItemDispatcher<T> {
                 openClaims.takenByApplication(ended, item);
             }
             // Nobody else would release the item if the client is closing, because it has already released those that
-            // it held, or if the call timed out or was cancelled while the claim was in flight.
-            if (context.isClosing() || !call.result.complete(Optional.of(item))) {
+            // it held, or if the call timed out or was cancelled while the claim was in flight. A pause that the
+            // servers have ordered before the claim is known by now, because watch events arrive before replies.
+            if (context.isClosing() || chooser.isPaused() || !call.result.complete(Optional.of(item))) {
                 item.release();
                 calls.enqueue(call);
             }
@@ -221,9 +222,9 @@ final class ItemDispatcher<T> {
         }
 
         /** Schedules a retry, or dead-letters the item if this was its last attempt. */
-        CompletableFuture<Void> fail(String error, boolean reported) {
+        CompletableFuture<Void> fail(Failure failure, boolean reported) {
             chooser.unblock(choice);
-            Attempts failed = claim.attempts().failed(error);
+            Attempts failed = claim.attempts().failed(failure, clock.nowMillis());
             if (failed.isExhausted(options.maxAttempts())) {
                 return settle(() -> deadLetters.add(claim, failed, reported));
             }
@@ -257,7 +258,7 @@ final class ItemDispatcher<T> {
         CompletableFuture<Void> release() {
             CompletableFuture<Void> released = claim.release().thenRun(this::end);
             // The next call would otherwise get a later item while the deletion of the claim is still in flight.
-            chooser.pauseUntil(released);
+            chooser.waitUntil(released);
             return released;
         }
 

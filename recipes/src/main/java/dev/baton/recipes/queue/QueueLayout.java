@@ -4,10 +4,12 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.NodeChildren;
 import dev.baton.client.Transaction;
+import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.data.Acl;
 import dev.baton.recipes.internal.node.Batches;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * path-claims/queue-...       claims, see ItemClaim
  * path-state/0..7/queue-...   attempts and backoffs, see ItemNote
  * path-state/waiters/...      tickets, see WaitingLine
+ * path-state/paused           exists while the queue is paused
  * path-dead/queue-...         see DeadLetterStore
  * </pre>
  */
@@ -49,6 +52,9 @@ final class QueueLayout {
      * parent only at startup, and stop if it disappears.
      */
     static final CreateOptions PARENT = CreateOptions.DEFAULT.withParents();
+
+    /** For an empty znode. A consumer that may not read it would get no event for it. The parent's ACL protects it. */
+    private static final CreateOptions VISIBLE = CreateOptions.DEFAULT.withAcl(Acl.READ_ONLY);
 
     /**
      * The number of hash bits that select the shard for an item's metadata znodes. They are sharded because their names
@@ -66,6 +72,7 @@ final class QueueLayout {
     final String claimPath;
     final String statePath;
     final String waitersPath;
+    final String pausedPath;
     final String deadPath;
     final QueueCollisions collisions;
 
@@ -78,6 +85,7 @@ final class QueueLayout {
         this.claimPath = claimPath;
         this.statePath = path + STATE;
         this.waitersPath = ZnodePath.child(statePath, WAITERS);
+        this.pausedPath = ZnodePath.child(statePath, "paused");
         this.deadPath = path + DEAD;
         // The default claim path is reserved in any case, because a queue at that path cannot know of another one.
         List<String> companions = new ArrayList<>(List.of(claimPath, path + CLAIMS, statePath, deadPath));
@@ -171,6 +179,35 @@ final class QueueLayout {
     static CompletableFuture<List<String>> names(BatonClient client, String node) {
         return list(client, node)
                 .thenApply(found -> found.map(NodeChildren::names).orElse(List.of()));
+    }
+
+    CompletableFuture<Boolean> isPaused(BatonClient view) {
+        return view.existsAsync(pausedPath).thenApply(Optional::isPresent);
+    }
+
+    /** Pauses the queue, and returns whether it was running. */
+    CompletableFuture<Boolean> pause(BatonClient view) {
+        parentIsMissing(); // nothing else would notice if an operator has deleted it
+        return collisions
+                .checkTake()
+                .thenCompose(done -> findClaimPath(view))
+                // A tool may not be configured with the claim path, and must not create the default one beside it.
+                .thenCompose(
+                        claims -> claims.equals(claimPath) ? ensureParents() : CompletableFuture.completedFuture(null))
+                .thenCompose(done -> view.createAsync(pausedPath, new byte[0], VISIBLE))
+                .handle((created, error) -> isApplied(error, NodeExistsException.class));
+    }
+
+    /** Resumes the queue, and returns whether it was paused. */
+    CompletableFuture<Boolean> resume(BatonClient view) {
+        return view.deleteAsync(pausedPath).handle((done, error) -> isApplied(error, NoNodeException.class));
+    }
+
+    private static boolean isApplied(@Nullable Throwable error, Class<? extends BatonException> ifAlreadyDone) {
+        if (error != null) {
+            Failures.ignoring(ifAlreadyDone, error);
+        }
+        return error == null;
     }
 
     /** Creates the parent znodes for claims, item metadata and waiting consumers, unless they are known to exist. */

@@ -1,19 +1,13 @@
 package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.NodeChildren;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.InternalApi;
-import dev.baton.recipes.internal.node.Requests;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Instant;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /**
  * A summary of a {@link WorkQueue}'s contents. The numbers come from several reads, so they are not an atomic snapshot.
@@ -27,6 +21,9 @@ import java.util.stream.Collectors;
  * @param delayed the number of items that are not due yet, because of a delay or a backoff
  * @param oldest when the oldest item that is not delayed was added, by the server's clock
  * @param deadLetters the number of dead letters
+ * @param failingSince when the first of the {@linkplain WorkQueue#retryingItems items that are being retried} began to
+ *     fail. It considers the 100 oldest items that have been tried
+ * @param paused whether the queue is {@linkplain WorkQueue#pause paused}
  */
 public record QueueStatus(
         String path,
@@ -35,32 +32,34 @@ public record QueueStatus(
         int idleConsumers,
         int delayed,
         Optional<Instant> oldest,
-        int deadLetters) {
+        int deadLetters,
+        Optional<Instant> failingSince,
+        boolean paused) {
     @InternalApi
     public QueueStatus {}
 
     /** Reads the status. Must be called on the event loop. */
-    static CompletableFuture<QueueStatus> read(BatonClient client, QueueLayout layout, long nowMillis) {
-        CompletableFuture<Void> synced = Requests.syncUnlessReadOnly(client, layout.path);
-        CompletableFuture<Optional<NodeChildren>> listing = QueueLayout.list(client, layout.path);
-        CompletableFuture<List<String>> claims =
-                layout.findClaimPath(client).thenCompose(parent -> QueueLayout.names(client, parent));
-        CompletableFuture<List<ItemNote>> notes = layout.listNotes();
+    static CompletableFuture<QueueStatus> read(
+            BatonClient client, QueueLayout layout, Retries<?> retries, long nowMillis) {
+        CompletableFuture<QueueListing> listed = QueueListing.read(client, layout);
         CompletableFuture<List<String>> dead = QueueLayout.names(client, layout.deadPath);
         CompletableFuture<List<String>> tickets = QueueLayout.names(client, layout.waitersPath);
-        // Count and sort on a worker, because a long listing would delay pings.
-        return CompletableFuture.allOf(synced, listing, claims, notes, dead, tickets)
-                .thenCompose(done -> RecipeContext.of(client)
-                        .offload(() -> Items.of(listing.join(), claims.join(), notes.join(), nowMillis)))
+        // Count on a worker, because a long listing would delay pings.
+        return CompletableFuture.allOf(listed, dead, tickets)
+                .thenCompose(done -> RecipeContext.of(client).offload(() -> Items.of(listed.join(), nowMillis)))
                 .thenCompose(items -> oldest(client, layout.path, items.due())
-                        .thenApply(oldest -> new QueueStatus(
-                                layout.path,
-                                items.count(),
-                                items.claimed(),
-                                tickets.join().size(),
-                                items.count() - items.due().size() - items.parked(),
-                                oldest,
-                                DeadLetterStore.count(dead.join()) + items.parked())));
+                        .thenCombine(
+                                retries.failingSince(client, listed.join()),
+                                (oldest, failingSince) -> new QueueStatus(
+                                        layout.path,
+                                        items.count(),
+                                        items.claimed(),
+                                        tickets.join().size(),
+                                        items.count() - items.due().size() - items.parked(),
+                                        oldest,
+                                        DeadLetterStore.count(dead.join()) + items.parked(),
+                                        failingSince,
+                                        listed.join().paused)));
     }
 
     /**
@@ -69,21 +68,11 @@ public record QueueStatus(
      * @param due the items that are neither delayed nor parked, oldest first
      */
     private record Items(int count, int claimed, int parked, List<String> due) {
-        static Items of(Optional<NodeChildren> queue, List<String> claims, List<ItemNote> notes, long nowMillis) {
-            Set<String> items = new HashSet<>(queue.map(NodeChildren::names).orElse(List.of()));
-            items.removeIf(name -> !name.startsWith(QueueLayout.PREFIX));
-            List<ItemNote> delays = notes.stream()
-                    .filter(QueueLayout.isOfAnItemIn(queue))
-                    .filter(note -> note.dueMillis() > nowMillis)
-                    .toList();
-            Set<String> notDue = delays.stream().map(ItemNote::item).collect(Collectors.toSet());
-            int parked = (int) delays.stream().filter(ItemNote::isParked).count();
-            List<String> due = items.stream()
-                    .filter(name -> !notDue.contains(name) && QueueOrder.dueMillis(name) <= nowMillis)
-                    .sorted(Comparator.comparing(QueueLayout::sequenceOf))
-                    .toList();
-            return new Items(
-                    items.size(), (int) claims.stream().filter(items::contains).count(), parked, due);
+        static Items of(QueueListing listing, long nowMillis) {
+            int claimed =
+                    (int) listing.items.stream().filter(listing::isClaimed).count();
+            int parked = (int) listing.items.stream().filter(listing::isParked).count();
+            return new Items(listing.items.size(), claimed, parked, listing.due(nowMillis));
         }
     }
 

@@ -136,6 +136,15 @@ final class QueueWatch {
         return generation;
     }
 
+    /**
+     * Returns whether a znode exists, including the events that the target gets only after the current listing.
+     *
+     * @param known what the target knows
+     */
+    boolean exists(String node, boolean known) {
+        return changedWhileListing.getOrDefault(node, known);
+    }
+
     /** Forces the queue to be listed again before the next item is chosen. */
     void invalidate() {
         dirty = true;

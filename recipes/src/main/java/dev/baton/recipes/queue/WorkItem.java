@@ -11,7 +11,6 @@ import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.contention.SessionLease;
 import dev.baton.recipes.internal.contention.ZnodeHold;
-import dev.baton.recipes.internal.node.ErrorText;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.starter.TransactionalHandler;
 import dev.baton.recipes.node.MalformedValueException;
@@ -118,6 +117,14 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
      */
     public int attempt() {
         return claim.attempts().count();
+    }
+
+    /**
+     * Returns the key with which the item was scheduled, if it is a task from an outbox. The item keeps it when it is
+     * retried, postponed or requeued.
+     */
+    public Optional<String> key() {
+        return content.key();
     }
 
     /** Returns the producer's trace context, if it stored one with {@link WorkQueueOptions#withTraceContext}. */
@@ -278,7 +285,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
      * backoff}, or becomes a dead letter if this was its last attempt. If the queue has other consumers, they get a head
      * start of 250 ms for the retry. Interrupts are handled as in {@link #ack}.
      *
-     * @param error the failure, whose description is stored in the dead letter
+     * @param error the failure, whose description and stack trace are stored; see {@link FailedItem}
      * @throws LockLostException if this client no longer holds the item; the attempt still counts
      */
     public void fail(Throwable error) {
@@ -293,8 +300,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     /** See {@link DeadLetterStore#add}. */
     CompletableFuture<Void> failAsync(Throwable error, boolean reported) {
-        String description = ErrorText.describe(Objects.requireNonNull(error, "error"), Attempts.ERROR_BYTES_MAX);
-        return settle(() -> delivery.fail(description, reported));
+        Failure failure = Failure.of(Objects.requireNonNull(error, "error"));
+        return settle(() -> delivery.fail(failure, reported));
     }
 
     /**
@@ -364,6 +371,6 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     @Override
     public String toString() {
-        return "WorkItem[" + path + ", token=" + fencingToken() + "]";
+        return "WorkItem[" + path + ItemCodec.describeKey(key()) + ", token=" + fencingToken() + "]";
     }
 }

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A work queue with at-least-once delivery, retries and dead letters: each item is kept until a consumer has processed
@@ -54,7 +55,7 @@ import java.util.function.Consumer;
  * <p>Items are znodes named {@code <path>/queue-...}, with the same names and data as in Curator's queues. A claim is
  * an ephemeral znode, named after the item, under the claim path (Curator's {@code lockPath}), so Baton and Curator
  * consumers can share a queue. A second ephemeral znode, {@code <claim>-<uuid>}, identifies the holder for
- * {@link WorkItem#fence}. Attempts and backoffs are stored under {@code <path>-state} and are honored only by Baton
+ * {@link WorkItem#fence}. Attempts, backoffs and a pause are stored under {@code <path>-state} and are honored only by Baton
  * consumers. Dead letters are stored under {@code <path>-dead}.
  *
  * <p>Two queues collide if one lies at or below {@code <path>-claims}, {@code <path>-state} or {@code <path>-dead} of the
@@ -80,6 +81,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     private final QueueWriter writer;
     private final ItemFinder finder;
     private final DeadLetterStore<T> deadLetters;
+    private final Retries<T> retries;
     private final ItemDispatcher<T> dispatcher;
 
     private WorkQueue(BatonClient client, String path, DataCodec<T> codec, WorkQueueOptions<? super T> options) {
@@ -101,6 +103,7 @@ public final class WorkQueue<T> implements AutoCloseable {
                 DeadLetterStore.reserveBytes(layout));
         this.finder = new ItemFinder(this.client, path);
         this.deadLetters = new DeadLetterStore<>(context, layout, codec, writer, options.maxDeadLetters());
+        this.retries = new Retries<>(layout, codec, clock);
         this.dispatcher = new ItemDispatcher<>(context, layout, codec, options, clock, writer, deadLetters);
     }
 
@@ -155,7 +158,7 @@ public final class WorkQueue<T> implements AutoCloseable {
         if (dispatcher.isClosed()) {
             throw WaitingCalls.closedError(path);
         }
-        return new WorkQueueConsumer(context, path, options, dispatcher, concurrency, handler).start();
+        return new WorkQueueConsumer(context, this, path, options, dispatcher, concurrency, handler).start();
     }
 
     /**
@@ -215,6 +218,17 @@ public final class WorkQueue<T> implements AutoCloseable {
         return context.call(view -> put(view, entries));
     }
 
+    /**
+     * Like {@link #putAsync(Object)}, for an item from an outbox.
+     *
+     * @param key see {@link WorkItem#key()}; empty if there is none
+     */
+    @InternalApi
+    @CheckReturnValue
+    public CompletableFuture<String> relayAsync(T item, String traceContext, String key) {
+        return putOne(entry(order.nameOf(item), item, traceContext, key));
+    }
+
     private CompletableFuture<String> putOne(QueueWriter.Entry entry) {
         return context.call(view -> Futures.mapped(put(view, List.of(entry)), ids -> ids.get(0)));
     }
@@ -254,8 +268,12 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     private QueueWriter.Entry entry(String rank, T item) {
+        return entry(rank, item, options.traceContext(), "");
+    }
+
+    private QueueWriter.Entry entry(String rank, T item, String traceContext, String key) {
         return new QueueWriter.Entry(
-                QueueLayout.PREFIX + rank, ItemCodec.encode(codec.encode(item), options.traceContext()));
+                QueueLayout.PREFIX + rank, ItemCodec.encode(codec.encode(item), traceContext, key));
     }
 
     /**
@@ -358,7 +376,72 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Asynchronous version of {@link #status}. */
     @CheckReturnValue
     public CompletableFuture<QueueStatus> statusAsync() {
-        return context.call(view -> QueueStatus.read(view, layout, clock.nowMillis()));
+        return context.call(view -> QueueStatus.read(view, layout, retries, clock.nowMillis()));
+    }
+
+    QueueListing listing() {
+        return context.awaitRead("list", path, () -> context.call(view -> QueueListing.read(view, layout)));
+    }
+
+    /**
+     * Pauses the queue for the consumers of all instances, until {@link #resume}, also across restarts. Once this call
+     * has returned, no further item is claimed for a handler, {@code take} or {@code poll}. Items that were claimed before
+     * are finished as usual, and the others use up no attempt.
+     *
+     * <p>Puts go on, up to the queue's size limit. The consumers of Curator and of earlier releases ignore the pause.
+     *
+     * @return false if the queue was already paused
+     */
+    public boolean pause() {
+        return context.awaitWrite("pause", path, this::pauseAsync);
+    }
+
+    /** Asynchronous version of {@link #pause}. */
+    @CheckReturnValue
+    public CompletableFuture<Boolean> pauseAsync() {
+        return context.call(view -> layout.pause(view));
+    }
+
+    /**
+     * Ends a {@linkplain #pause pause}. Items that have failed still wait for their backoffs; see {@link #retryNow}.
+     *
+     * @return false if the queue was not paused
+     */
+    public boolean resume() {
+        return context.awaitWrite("resume", path, this::resumeAsync);
+    }
+
+    /** Asynchronous version of {@link #resume}. */
+    @CheckReturnValue
+    public CompletableFuture<Boolean> resumeAsync() {
+        return context.call(view -> layout.resume(view));
+    }
+
+    /** Returns the items that have failed and are not dead letters yet, oldest first. */
+    public List<RetryingItem<T>> retryingItems() {
+        return context.awaitRead("retryingItems", path, this::retryingItemsAsync);
+    }
+
+    /** Asynchronous version of {@link #retryingItems}. */
+    @CheckReturnValue
+    public CompletableFuture<List<RetryingItem<T>>> retryingItemsAsync() {
+        return context.call(view -> retries.list(view));
+    }
+
+    /**
+     * Ends the backoff of all items that wait for a retry, for example after the repair of a system that they need. Each
+     * retry counts as an attempt. Items that were put with a delay keep it, and dead letters stay.
+     *
+     * @return the number of items that were waiting
+     */
+    public int retryNow() {
+        return context.awaitWrite("retryNow", path, this::retryNowAsync);
+    }
+
+    /** Asynchronous version of {@link #retryNow}. */
+    @CheckReturnValue
+    public CompletableFuture<Integer> retryNowAsync() {
+        return context.call(view -> retries.retryNow(view));
     }
 
     /**
@@ -419,10 +502,27 @@ public final class WorkQueue<T> implements AutoCloseable {
         return context.awaitWrite("requeueDeadLetters", path, () -> requeueDeadLettersAsync());
     }
 
-    /** Asynchronous version of {@link #requeueDeadLetters}. */
+    /** Asynchronous version of {@link #requeueDeadLetters()}. */
     @CheckReturnValue
     public CompletableFuture<Integer> requeueDeadLettersAsync() {
         return context.call(view -> deadLetters.requeue(view, null));
+    }
+
+    /**
+     * Like {@link #requeueDeadLetters()}, but only for those that a filter accepts, for example by their {@code key()} or
+     * {@code lastError()}.
+     *
+     * @param filter runs on a worker thread for all dead letters, before any is changed
+     */
+    public int requeueDeadLetters(Predicate<? super DeadLetter<T>> filter) {
+        return context.awaitWrite("requeueDeadLetters", path, () -> requeueDeadLettersAsync(filter));
+    }
+
+    /** Asynchronous version of {@link #requeueDeadLetters(Predicate)}. */
+    @CheckReturnValue
+    public CompletableFuture<Integer> requeueDeadLettersAsync(Predicate<? super DeadLetter<T>> filter) {
+        Objects.requireNonNull(filter, "filter");
+        return context.call(view -> deadLetters.requeueIf(view, filter));
     }
 
     /**
@@ -447,10 +547,26 @@ public final class WorkQueue<T> implements AutoCloseable {
         return context.awaitWrite("purgeDeadLetters", path, () -> purgeDeadLettersAsync());
     }
 
-    /** Asynchronous version of {@link #purgeDeadLetters}. */
+    /** Asynchronous version of {@link #purgeDeadLetters()}. */
     @CheckReturnValue
     public CompletableFuture<Integer> purgeDeadLettersAsync() {
         return context.call(view -> deadLetters.purge(view, null));
+    }
+
+    /**
+     * Deletes the dead letters that a filter accepts, and returns their number.
+     *
+     * @param filter runs on a worker thread for all dead letters, before any is deleted
+     */
+    public int purgeDeadLetters(Predicate<? super DeadLetter<T>> filter) {
+        return context.awaitWrite("purgeDeadLetters", path, () -> purgeDeadLettersAsync(filter));
+    }
+
+    /** Asynchronous version of {@link #purgeDeadLetters(Predicate)}. */
+    @CheckReturnValue
+    public CompletableFuture<Integer> purgeDeadLettersAsync(Predicate<? super DeadLetter<T>> filter) {
+        Objects.requireNonNull(filter, "filter");
+        return context.call(view -> deadLetters.purgeIf(view, filter));
     }
 
     /**

@@ -41,6 +41,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
     private static final long LEASE_CHECK_MILLIS = 20;
     private static final Duration FOREVER = Duration.ofDays(10_000);
 
+    final WorkQueue<?> queue;
+
     private final RecipeContext context;
     private final BatonClient client;
     private final String path;
@@ -71,11 +73,13 @@ public final class WorkQueueConsumer implements AutoCloseable {
 
     <T> WorkQueueConsumer(
             RecipeContext context,
+            WorkQueue<T> queue,
             String path,
             WorkQueueOptions<?> options,
             ItemDispatcher<T> source,
             int concurrency,
             ItemHandler<T> handler) {
+        this.queue = queue;
         this.context = context;
         this.client = context.client();
         this.path = path;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkQueueOptions<T> {
     /**
-     * The default options: at most 10,000 items in FIFO order, 10 attempts with a backoff from one second to one
-     * minute, at most 1,000 dead letters, and claims under {@code <path>-claims}.
+     * The default options: at most 10,000 items in FIFO order, 15 attempts with a backoff from one second to one
+     * hour, which is about three hours in all, at most 1,000 dead letters, and claims under {@code <path>-claims}.
      */
     public static final WorkQueueOptions<Object> DEFAULT = of(QueueOrder.arrival());
 
@@ -33,8 +33,8 @@ public final class WorkQueueOptions<T> {
         private final QueueOrder<T> order;
         private @Nullable String claimPath;
         private int maxItems = SimpleQueue.ITEMS_MAX_DEFAULT;
-        private int maxAttempts = 10;
-        private RetryBackoff backoff = RetryBackoff.DEFAULT;
+        private int maxAttempts = 15;
+        private RetryBackoff backoff = new RetryBackoff(Duration.ofSeconds(1), Duration.ofHours(1));
         private int maxDeadLetters = 1_000;
         private Supplier<? extends @Nullable String> traceContext = () -> "";
         private LongSupplier clockMillis = () -> System.currentTimeMillis();
@@ -89,7 +89,7 @@ public final class WorkQueueOptions<T> {
     }
 
     /**
-     * Sets the number of attempts after which an item becomes a dead letter. The default is 10, and
+     * Sets the number of attempts after which an item becomes a dead letter. The default is 15, and
      * {@link Integer#MAX_VALUE} retries forever. Each consumer applies its own limit.
      *
      * <p>An attempt counts if it {@linkplain WorkItem#fail fails}, or if its consumer crashes or loses its session. It
@@ -104,7 +104,7 @@ public final class WorkQueueOptions<T> {
 
     /**
      * Sets the exponential backoff between retries, which doubles with each failure of an item. By default it starts at
-     * one second and is capped at one minute.
+     * one second and is capped at one hour.
      *
      * @param initial the delay after the first failure; zero retries immediately
      * @param max the maximum delay

@@ -15,13 +15,14 @@ class ItemCodecTest {
     @Test
     void decodesWhatItEncodes() throws IOException {
         byte[] item = "an item".getBytes(StandardCharsets.UTF_8);
-        assertThat(ItemCodec.decode(ItemCodec.encode(item, "")).values()).containsExactly(item);
-        assertThat(ItemCodec.decode(ItemCodec.encode(new byte[0], "")).values()).containsExactly(new byte[0]);
+        assertThat(ItemCodec.decode(ItemCodec.encode(item, "", "")).values()).containsExactly(item);
+        assertThat(ItemCodec.decode(ItemCodec.encode(new byte[0], "", "")).values())
+                .containsExactly(new byte[0]);
     }
 
     @Test
     void truncatedItemsAreRejected() {
-        byte[] good = ItemCodec.encode(new byte[] {1, 2, 3}, "");
+        byte[] good = ItemCodec.encode(new byte[] {1, 2, 3}, "", "");
         for (int length = 0; length < good.length - 1; length++) {
             byte[] cut = Arrays.copyOf(good, length);
             if (length != good.length - 1 && length != 5) {

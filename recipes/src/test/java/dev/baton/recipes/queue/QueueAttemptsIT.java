@@ -371,7 +371,8 @@ class QueueAttemptsIT extends RecipeSuite {
         }
 
         assertThat(queue.poll()).isEmpty();
-        assertThat(queue.status()).isEqualTo(new QueueStatus(path, 2, 0, 0, 0, Optional.empty(), 3));
+        assertThat(queue.status())
+                .isEqualTo(new QueueStatus(path, 2, 0, 0, 0, Optional.empty(), 3, Optional.empty(), false));
         assertThat(queue.deadLetters())
                 .allSatisfy(letter -> assertThat(bytes(letter.lastError())).hasSizeBetween(1_000, 1_024))
                 .extracting(letter -> letter.value() + letter.attempts())
@@ -458,7 +459,7 @@ class QueueAttemptsIT extends RecipeSuite {
         WorkQueue<String> queue = queue(client, attempts(1));
         int largest = RecipeContext.of(client).maxFrameBytes()
                 - DeadLetterStore.reserveBytes(new QueueLayout(client, path, path + QueueLayout.CLAIMS))
-                - ItemCodec.encode(new byte[0], "").length;
+                - ItemCodec.encode(new byte[0], "", "").length;
         assertThatThrownBy(() -> queue.put("x".repeat(largest + 1))).isInstanceOf(RequestTooLargeException.class);
         queue.put("x".repeat(largest));
 

@@ -134,7 +134,7 @@ class QueueCollisionsIT extends RecipeSuite {
         assertWorks(queue(path));
         client.create(
                 path + "-dead/queue-0000000000",
-                ItemCodec.encode(bytes("stored"), ""),
+                ItemCodec.encode(bytes("stored"), "", ""),
                 CreateOptions.DEFAULT.withParents());
         WorkQueue<String> colliding = queue(path + "-dead");
 

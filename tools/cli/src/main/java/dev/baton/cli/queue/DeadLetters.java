@@ -3,23 +3,19 @@ package dev.baton.cli.queue;
 import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.recipes.queue.DeadLetter;
 import dev.baton.recipes.queue.WorkQueue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The dead letters of one queue, for {@code baton queues} and the console. */
 public final class DeadLetters implements AutoCloseable {
-    private static final int VALUE_CHARS_MAX = 100;
-
-    /** Enough for the root cause, which comes first. The column is the last one, so it can be wide. */
-    private static final int ERROR_CHARS_MAX = 512;
-
     private final WorkQueue<String> queue;
     private final SortedSet<String> refused = new TreeSet<>();
 
@@ -60,6 +56,17 @@ public final class DeadLetters implements AutoCloseable {
         return change(ids, queue::purgeDeadLetter);
     }
 
+    /** Requeues or deletes exactly these dead letters in one pass, and returns how many of them still existed. */
+    int change(List<DeadLetter<String>> letters, boolean purge) {
+        Set<List<Object>> chosen = letters.stream().map(DeadLetters::identityOf).collect(Collectors.toSet());
+        Predicate<DeadLetter<String>> isChosen = letter -> chosen.contains(identityOf(letter));
+        return purge ? queue.purgeDeadLetters(isChosen) : queue.requeueDeadLetters(isChosen);
+    }
+
+    private static List<Object> identityOf(DeadLetter<?> letter) {
+        return List.of(letter.id(), letter.failedAt());
+    }
+
     private static int change(List<String> ids, Predicate<String> change) {
         // IDs can repeat if the queue's znode was recreated, and one call handles all dead letters with the same ID.
         Map<String, Integer> countsById = new LinkedHashMap<>();
@@ -78,31 +85,7 @@ public final class DeadLetters implements AutoCloseable {
 
     /** Returns the columns and fields of a dead letter. */
     public static Table<DeadLetter<String>> table() {
-        return new Table<DeadLetter<String>>()
-                .column("ID", "id", DeadLetter::id)
-                .column("ATTEMPTS", "attempts", DeadLetter::attempts)
-                .column(
-                        "AGE",
-                        "failedAt",
-                        letter -> letter.failedAt().toString(),
-                        letter -> Printer.age(letter.failedAt()))
-                .column("VALUE", "value", DeadLetters::valueOf, letter -> cell(valueOf(letter), VALUE_CHARS_MAX))
-                .column(
-                        "LAST ERROR",
-                        "lastError",
-                        DeadLetter::lastError,
-                        letter -> cell(letter.lastError(), ERROR_CHARS_MAX));
-    }
-
-    private static String valueOf(DeadLetter<String> letter) {
-        try {
-            return letter.value();
-        } catch (MalformedValueException e) {
-            return "(damaged)";
-        }
-    }
-
-    private static String cell(String text, int maxChars) {
-        return text.length() > maxChars ? text.substring(0, maxChars) + "..." : text;
+        return FailedItems.table(columns -> columns.column(
+                "AGE", "failedAt", letter -> letter.failedAt().toString(), letter -> Printer.age(letter.failedAt())));
     }
 }

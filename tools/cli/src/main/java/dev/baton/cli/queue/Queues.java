@@ -134,7 +134,13 @@ public final class Queues {
                         status -> status.oldest().map(Instant::toString).orElse(null),
                         status -> status.oldest().map(Printer::age).orElse("-"))
                 .column("DEAD", "deadLetters", QueueStatus::deadLetters)
-                .column("IDLE CONSUMERS", "idleConsumers", QueueStatus::idleConsumers);
+                .column("IDLE CONSUMERS", "idleConsumers", QueueStatus::idleConsumers)
+                .column(
+                        "FAILING",
+                        "failingSince",
+                        status -> status.failingSince().map(Instant::toString).orElse(null),
+                        status -> status.failingSince().map(Printer::age).orElse("-"))
+                .column("PAUSED", "paused", QueueStatus::paused, status -> status.paused() ? "yes" : "no");
     }
 
     private boolean hasCompanions(String queue) {

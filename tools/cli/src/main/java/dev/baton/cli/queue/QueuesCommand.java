@@ -3,38 +3,55 @@ package dev.baton.cli.queue;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.output.Printer;
 import dev.baton.cli.znode.Subtree;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.queue.DeadLetter;
 import dev.baton.recipes.queue.QueueStatus;
+import dev.baton.recipes.queue.RetryingItem;
+import dev.baton.recipes.queue.WorkQueue;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows work queues, and lists, requeues and purges their dead letters. */
+/** Shows, pauses and resumes work queues, and manages their retries and dead letters. */
 @Command(
         name = "queues",
         description = {
-            "Lists work queues and manages their dead letters.",
+            "Lists and pauses work queues, and manages their failed items.",
             "Recognizes Baton and Curator queues. DEPTH includes claimed and delayed items."
         },
         footer = {
             "",
             "Examples:",
             "  baton queues",
+            "  baton queues --retrying /queues/orders",
+            "  baton queues --retry-now /queues/orders",
             "  baton queues --dead /queues/orders",
-            "  baton queues --requeue /queues/orders"
+            "  baton queues --requeue /queues/orders --error ConnectException"
         })
 public final class QueuesCommand implements Callable<Integer> {
     private final BatonCommand baton;
 
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "A queue, or a parent of queues. Default: /queues.")
     private String path = Queues.DEFAULT_ROOT;
+
+    @Option(names = "--pause", description = "Stop the queue's consumers from taking items. Puts go on.")
+    private boolean pause;
+
+    @Option(names = "--resume", description = "End a pause.")
+    private boolean resume;
+
+    @Option(names = "--retrying", description = "List the items that are being retried.")
+    private boolean retrying;
+
+    @Option(names = "--retry-now", description = "End the backoff of all items that wait for a retry.")
+    private boolean retryNow;
 
     @Option(names = "--dead", description = "List the queue's dead letters.")
     private boolean dead;
@@ -45,8 +62,8 @@ public final class QueuesCommand implements Callable<Integer> {
     @Option(names = "--purge", description = "Delete dead letters.")
     private boolean purge;
 
-    @Option(names = "--id", paramLabel = "ID", description = "Act only on the dead letter with this ID. Default: all.")
-    private @Nullable String id;
+    @Mixin
+    private final ItemFilter filter = new ItemFilter();
 
     @Option(names = "--yes", description = "With --requeue or --purge: do not ask for confirmation.")
     private boolean yes;
@@ -57,29 +74,69 @@ public final class QueuesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        long actions = Stream.of(dead, requeue, purge).filter(given -> given).count();
-        if (actions > 1 || (actions == 0 && id != null)) {
-            throw new CommandException(ExitCode.USAGE, "Use exactly one of --dead, --requeue and --purge.");
+        long actions = Stream.of(pause, resume, retrying, retryNow, dead, requeue, purge)
+                .filter(given -> given)
+                .count();
+        if (actions > 1) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "Use exactly one of --pause, --resume, --retrying, --retry-now, --dead, --requeue and --purge.");
+        }
+        if (filter.isGiven() && !(retrying || dead || requeue || purge)) {
+            throw new CommandException(
+                    ExitCode.USAGE, "A filter needs exactly one of --retrying, --dead, --requeue and --purge.");
         }
         BatonClient client = baton.client();
         if (actions == 0) {
             return list(new Queues(client, path));
         }
-        try (DeadLetters letters = new DeadLetters(client, path)) {
-            if (requeue && id == null) {
-                confirm(letters.count());
-                report(letters.requeueAll());
-            } else {
+        if (dead || requeue || purge) {
+            try (DeadLetters letters = new DeadLetters(client, path)) {
                 deadLetters(letters);
+            }
+        } else {
+            try (WorkQueue<String> queue = new Queues(client, path).open(path)) {
+                operate(queue);
             }
         }
         return ExitCode.OK;
+    }
+
+    private void operate(WorkQueue<String> queue) {
+        Printer printer = baton.printer();
+        if (retrying) {
+            List<RetryingItem<String>> items =
+                    queue.retryingItems().stream().filter(filter::matches).toList();
+            FailedItems.print(printer, FailedItems.tableOfRetries(), items);
+            noteIfEmpty(items, "items that are being retried");
+        } else if (retryNow) {
+            int count = queue.retryNow();
+            printer.print("Ended the backoff of " + count + " items.", Map.of("count", count));
+            if (queue.status().paused()) {
+                baton.printNote("The queue is paused, so they wait for --resume.");
+            }
+        } else {
+            boolean changed = pause ? queue.pause() : queue.resume();
+            String state = pause
+                    ? (changed ? "is now paused" : "was already paused")
+                    : (changed ? "is running again" : "was not paused");
+            printer.print("The queue " + path + " " + state + ".", Map.of("paused", pause, "changed", changed));
+        }
+    }
+
+    private void noteIfEmpty(List<?> items, String kind) {
+        if (items.isEmpty()) {
+            baton.printNote("The queue " + path + " has no " + kind + (filter.isGiven() ? " for this filter." : "."));
+        }
     }
 
     private int list(Queues queues) {
         List<QueueStatus> rows = queues.statuses();
         if (!rows.isEmpty() || queues.refused().isEmpty()) {
             baton.printer().print(Queues.table(), rows);
+        }
+        if (rows.stream().anyMatch(row -> row.failingSince().isPresent())) {
+            baton.printNote("Some items are failing. 'baton queues --retrying QUEUE' shows their errors.");
         }
         queues.damaged().forEach(queue -> baton.printNote("Cannot parse the znodes of the queue " + queue + "."));
         Subtree.requireNone(queues.refused());
@@ -93,26 +150,30 @@ public final class QueuesCommand implements Callable<Integer> {
     }
 
     private void deadLetters(DeadLetters all) {
-        List<DeadLetter<String>> letters = all.list().stream()
-                .filter(letter -> id == null || letter.id().equals(id))
-                .toList();
+        if (requeue && !filter.isGiven()) {
+            confirm(all.count());
+            report(all.requeueAll());
+            return;
+        }
+        List<DeadLetter<String>> letters =
+                all.list().stream().filter(filter::matches).toList();
         if (dead && !letters.isEmpty()) {
-            baton.printer().print(DeadLetters.table(), letters);
+            FailedItems.print(baton.printer(), DeadLetters.table(), letters);
         }
         Subtree.requireNone(all.refused());
-        if (letters.isEmpty() && id != null) {
-            throw new CommandException(ExitCode.NO_ZNODE, "The queue " + path + " has no dead letter " + id + ".");
+        if (letters.isEmpty() && filter.id != null) {
+            throw new CommandException(
+                    ExitCode.NO_ZNODE, "The queue " + path + " has no dead letter " + filter.id + ".");
         }
         if (dead) {
             if (letters.isEmpty()) {
                 baton.printer().print(DeadLetters.table(), letters);
-                baton.printNote("The queue " + path + " has no dead letters.");
             }
+            noteIfEmpty(letters, "dead letters");
             return;
         }
         confirm(letters.size());
-        List<String> ids = letters.stream().map(DeadLetter::id).toList();
-        report(purge ? all.purge(ids) : all.requeue(ids));
+        report(all.change(letters, purge));
     }
 
     private void confirm(int count) {
