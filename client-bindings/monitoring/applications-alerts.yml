@@ -30,8 +30,17 @@ groups:
         annotations:
           summary: Items of the queue {{ $labels.queue }} have used up their attempts. baton queues --dead shows why.
           runbook_url: docs/recipes/work-queue.md#inspect-and-repair-queues
+      # The meter follows single items, so a stream of failures that each end with the next attempt raises no alert.
+      - alert: QueueItemsFailing
+        expr: max by (job, queue) (baton_queue_failing_age_seconds) > 300
+        labels: {severity: warning}
+        annotations:
+          summary: Items of the queue {{ $labels.queue }} have been failing for five minutes. baton queues --retrying shows why.
+          runbook_url: docs/recipes/work-queue.md#inspect-and-repair-queues
       - alert: QueueNotConsumed
-        expr: max by (job, queue) (baton_queue_oldest_age_seconds) > 600 and max by (job, queue) (baton_queue_claimed) == 0
+        expr: >-
+          (max by (job, queue) (baton_queue_oldest_age_seconds) > 600 and max by (job, queue) (baton_queue_claimed) == 0)
+          unless max by (job, queue) (baton_queue_paused) == 1
         for: 1m
         labels: {severity: warning}
         annotations:

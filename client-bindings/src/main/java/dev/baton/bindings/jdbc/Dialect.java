@@ -172,6 +172,16 @@ sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect {
      */
     String upsert(String into, List<String> columns);
 
-    /** Locks the key of a task. If it has no row, this may insert the placeholder, whose first value is the id. */
+    /** Returns the condition for the tasks of a queue, in the form that the index of the keys needs. */
+    default Expression isTaskOf(String queue) {
+        return Expression.of("queue_path = ?", queue);
+    }
+
+    /** Returns a task's key as that index sorts it. */
+    default String taskKey() {
+        return "task_key";
+    }
+
+    /** Locks the key of a task. If it has no row, this inserts the placeholder, whose first value is the id. */
     void lockTask(Connection connection, Table table, String into, Object[] placeholder) throws SQLException;
 }

@@ -104,14 +104,9 @@ final class H2Dialect implements Dialect {
             if (stored != FenceRow.NO_ROW) {
                 return stored;
             }
-            try {
-                row.table().execute(connection, row.insert(), row.id(), row.nesting(), row.path(), usedAt());
+            Object[] values = {row.id(), row.nesting(), row.path(), usedAt()};
+            if (insertUnlessRaced(connection, row.table(), attempt, row.insert(), values)) {
                 return FenceRow.UNKNOWN;
-            } catch (SQLException e) {
-                // Another transaction has inserted the row first. That does not abort this transaction.
-                if (!Table.hasState(e, DUPLICATE_KEY) || attempt == Table.ATTEMPTS) {
-                    throw e;
-                }
             }
         }
     }
@@ -133,6 +128,25 @@ final class H2Dialect implements Dialect {
 
     @Override
     public void lockTask(Connection connection, Table table, String into, Object[] placeholder) throws SQLException {
-        table.execute(connection, "UPDATE " + table + " SET due_at = due_at WHERE id = ?", placeholder[0]);
+        String lock = "UPDATE " + table + " SET due_at = due_at WHERE id = ?";
+        for (int attempt = 1; table.execute(connection, lock, placeholder[0]) == 0; attempt++) {
+            if (insertUnlessRaced(connection, table, attempt, "INSERT" + into, placeholder)) {
+                return;
+            }
+        }
+    }
+
+    /** Returns false if another transaction has inserted the row first. That does not abort this transaction. */
+    private static boolean insertUnlessRaced(
+            Connection connection, Table table, int attempt, String insert, Object... values) throws SQLException {
+        try {
+            table.execute(connection, insert, values);
+            return true;
+        } catch (SQLException e) {
+            if (!Table.hasState(e, DUPLICATE_KEY) || attempt == Table.ATTEMPTS) {
+                throw e;
+            }
+            return false;
+        }
     }
 }

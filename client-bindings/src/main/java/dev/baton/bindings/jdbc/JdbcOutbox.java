@@ -1,5 +1,6 @@
 package dev.baton.bindings.jdbc;
 
+import dev.baton.bindings.jdbc.TaskTable.NewTask;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.RequestTooLargeException;
@@ -13,7 +14,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -58,6 +62,7 @@ public final class JdbcOutbox {
     // also used by the relay
     final BatonClient client;
     final Duration pollInterval;
+    final InstantSource clock;
     final Function<String, WorkQueueOptions<? super byte[]>> queueOptions;
     final BiConsumer<String, WorkQueue<?>> queueObserver;
 
@@ -68,11 +73,13 @@ public final class JdbcOutbox {
             BatonClient client,
             OutboxLocator locator,
             Duration pollInterval,
+            InstantSource clock,
             Function<String, WorkQueueOptions<? super byte[]>> queueOptions,
             BiConsumer<String, WorkQueue<?>> queueObserver) {
         this.client = client;
         this.locator = locator;
         this.pollInterval = pollInterval;
+        this.clock = Objects.requireNonNull(clock, "clock");
         this.queueOptions = Objects.requireNonNull(queueOptions, "queueOptions");
         this.queueObserver = Objects.requireNonNull(queueObserver, "queueObserver");
     }
@@ -87,6 +94,7 @@ public final class JdbcOutbox {
                 client,
                 new OutboxLocator(Objects.requireNonNull(database, "database"), table),
                 Duration.ofSeconds(1),
+                InstantSource.system(),
                 path -> WorkQueueOptions.DEFAULT,
                 (path, queue) -> {});
     }
@@ -125,7 +133,7 @@ public final class JdbcOutbox {
 
     private JdbcOutbox with(OutboxTable table) {
         OutboxLocator other = new OutboxLocator(locator.database, table);
-        return new JdbcOutbox(client, other, pollInterval, queueOptions, queueObserver);
+        return new JdbcOutbox(client, other, pollInterval, clock, queueOptions, queueObserver);
     }
 
     /**
@@ -136,7 +144,16 @@ public final class JdbcOutbox {
      */
     public JdbcOutbox withPollInterval(Duration interval) {
         Arguments.between("pollInterval", interval, Duration.ofMillis(10), Duration.ofDays(1));
-        return new JdbcOutbox(client, locator, interval, queueOptions, queueObserver);
+        return new JdbcOutbox(client, locator, interval, clock, queueOptions, queueObserver);
+    }
+
+    /**
+     * Returns an outbox whose tasks and delayed items follow a clock, such as one that a test moves. It decides only when
+     * they are due. Polling, retries and leases follow the real time, so a relay notices a jump of the clock at its next
+     * poll, or in {@link OutboxRelay#deliverDue}. Use the same clock for the calls and for the relay.
+     */
+    public JdbcOutbox withClock(InstantSource newClock) {
+        return new JdbcOutbox(client, locator, pollInterval, newClock, queueOptions, queueObserver);
     }
 
     /**
@@ -146,7 +163,7 @@ public final class JdbcOutbox {
      * @param options returns the options for a queue's path; called on the relay's thread
      */
     public JdbcOutbox withQueueOptions(Function<String, WorkQueueOptions<? super byte[]>> options) {
-        return new JdbcOutbox(client, locator, pollInterval, options, queueObserver);
+        return new JdbcOutbox(client, locator, pollInterval, clock, options, queueObserver);
     }
 
     /**
@@ -156,7 +173,7 @@ public final class JdbcOutbox {
      * @param observer gets the path and the queue before the first put, and possibly again; called on the relay's thread
      */
     public JdbcOutbox withQueueObserver(BiConsumer<String, WorkQueue<?>> observer) {
-        return new JdbcOutbox(client, locator, pollInterval, queueOptions, observer);
+        return new JdbcOutbox(client, locator, pollInterval, clock, queueOptions, observer);
     }
 
     private Table mainTable() {
@@ -242,10 +259,9 @@ public final class JdbcOutbox {
         if (Arguments.notNegative("delay", delay).isZero()) {
             tableFor(connection, queue, TaskTable.NO_KEY).insert(connection, queue, item, storable(traceContext));
         } else {
-            Instant time = Instant.now().plusNanos(TimeUnit.NANOSECONDS.convert(delay)); // saturates at 292 years
-            tableFor(connection, queue, TaskTable.NO_KEY)
-                    .tasks()
-                    .schedule(connection, queue, TaskTable.NO_KEY, item, storable(traceContext), time);
+            Instant time = clock.instant().plusNanos(TimeUnit.NANOSECONDS.convert(delay)); // saturates at 292 years
+            NewTask task = new NewTask(queue, TaskTable.NO_KEY, item, storable(traceContext), DueTime.of(time));
+            tableFor(connection, queue, TaskTable.NO_KEY).tasks().schedule(connection, task);
         }
     }
 
@@ -273,9 +289,43 @@ public final class JdbcOutbox {
     public void schedule(
             Connection connection, String queue, String key, byte[] item, Instant time, String traceContext)
             throws SQLException {
+        NewTask task = newTask(queue, key, item, time, traceContext);
+        tableFor(connection, queue, key).tasks().schedule(connection, task);
+    }
+
+    /**
+     * Like {@link #schedule(Connection, String, String, byte[], Instant)}, but keeps a task that is already waiting. That
+     * task then runs only after this transaction has ended.
+     *
+     * @return true if the task was added, also if an earlier one with its key has been moved and is still running
+     */
+    public boolean scheduleIfAbsent(Connection connection, String queue, String key, byte[] item, Instant time)
+            throws SQLException {
+        return scheduleIfAbsent(connection, queue, key, item, time, "");
+    }
+
+    /** Like {@link #scheduleIfAbsent(Connection, String, String, byte[], Instant)}, but with a trace context. */
+    public boolean scheduleIfAbsent(
+            Connection connection, String queue, String key, byte[] item, Instant time, String traceContext)
+            throws SQLException {
+        NewTask task = newTask(queue, key, item, time, traceContext);
+        return tableFor(connection, queue, key).tasks().scheduleIfAbsent(connection, task);
+    }
+
+    private NewTask newTask(String queue, String key, byte[] item, Instant time, String traceContext) {
         checkItem(queue, item);
-        TaskTable.checkKey(key);
-        tableFor(connection, queue, key).tasks().schedule(connection, queue, key, item, storable(traceContext), time);
+        return new NewTask(
+                queue, TaskTable.checkKey(key), item, storable(traceContext), DueTime.of(time, clock.instant()));
+    }
+
+    /**
+     * Makes a waiting task due now, in the connection's transaction. It waits and fails like {@link #schedule(Connection,
+     * String, String, byte[], Instant)}. Call {@link OutboxRelay#wakeUp} after the commit.
+     *
+     * @return false if there is no such task, or if it was due and has already been moved to the outbox
+     */
+    public boolean runNow(Connection connection, String queue, String key) throws SQLException {
+        return tasksWith(connection, queue, key).runNow(connection, queue, key, clock.instant());
     }
 
     /**
@@ -286,9 +336,39 @@ public final class JdbcOutbox {
      *     or if it was due and has already been moved to the outbox
      */
     public boolean cancel(Connection connection, String queue, String key) throws SQLException {
+        return tasksWith(connection, queue, key).cancel(connection, queue, key);
+    }
+
+    /**
+     * Returns the waiting task with a key, as the connection's transaction sees it. Locks nothing.
+     *
+     * @return empty if there is none, or if it was due and has already been moved to the outbox
+     */
+    public Optional<WaitingTask<byte[]>> findTask(Connection connection, String queue, String key) throws SQLException {
+        return tasksWith(connection, queue, key).reader().find(connection, queue, key);
+    }
+
+    /** Returns a page of a queue's waiting tasks and delayed items, as the connection's transaction sees them. */
+    public TaskPage<byte[]> listTasks(Connection connection, String queue, TaskQuery query) throws SQLException {
+        checkPath(queue);
+        String prefix = Objects.requireNonNullElse(query.keyPrefix, TaskTable.NO_KEY);
+        return tableFor(connection, queue, prefix).tasks().reader().list(connection, queue, query);
+    }
+
+    /**
+     * Counts the waiting tasks and delayed items of each queue that has any. The database reads all of them for this.
+     *
+     * @return the numbers by the paths of the queues
+     */
+    public SortedMap<String, Long> countTasks(Connection connection) throws SQLException {
+        return locator.forProducer(connection, "a count").tasks().reader().count(connection);
+    }
+
+    /** Returns the table for a call that needs only the hash of a key. */
+    private TaskTable tasksWith(Connection connection, String queue, String key) throws SQLException {
         checkPath(queue);
         TaskTable.checkKey(key);
-        return locator.forProducer(connection, queue).tasks().cancel(connection, queue, key);
+        return locator.forProducer(connection, queue).tasks();
     }
 
     /** Checks the length here, because MySQL would truncate the path unless it is in strict mode. */

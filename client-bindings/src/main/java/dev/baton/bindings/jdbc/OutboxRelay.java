@@ -13,8 +13,13 @@ import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.queue.DueWork;
+import dev.baton.recipes.queue.WorkQueueConsumer;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Moves the committed items of a {@link JdbcOutbox} to their queues, on a daemon thread of its own. Thread-safe.
@@ -42,6 +48,7 @@ public final class OutboxRelay implements AutoCloseable {
 
     private final BatonClient client;
     private final OutboxLocator locator;
+    private final InstantSource clock;
     private final FailureLog failures;
 
     /** Has its own limit, so that an outage of the database does not hide that the relay could not use it anyway. */
@@ -49,6 +56,8 @@ public final class OutboxRelay implements AutoCloseable {
 
     private final Thread thread = OutboxLocator.newThread(this::run, "baton-outbox");
     private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
+
+    private final AtomicBoolean pollRequested = new AtomicBoolean();
 
     private volatile boolean closing;
     private volatile boolean stopped;
@@ -61,6 +70,7 @@ public final class OutboxRelay implements AutoCloseable {
     private OutboxRelay(JdbcOutbox outbox) {
         this.client = outbox.client;
         this.locator = outbox.locator;
+        this.clock = outbox.clock;
         this.failures = new FailureLog(SafeLogger.of(OutboxRelay.class), outbox.table());
         this.refusals = new FailureLog(SafeLogger.of(OutboxRelay.class), outbox.table());
         this.machine = new RelayMachine(outbox.pollInterval.toNanos(), System.nanoTime());
@@ -86,11 +96,44 @@ public final class OutboxRelay implements AutoCloseable {
         return stopped ? Optional.empty() : status;
     }
 
+    /**
+     * For tests: delivers everything that is due by the {@linkplain JdbcOutbox#withClock outbox's clock}, and waits until
+     * the given consumers have finished their items, including the tasks that their handlers schedule for now. An item is
+     * finished once it is acknowledged or a dead letter, so this waits for retries, which follow the real time. It does not
+     * wait for the items of a paused queue.
+     *
+     * @throws AssertionError after the timeout. It names the unfinished items and their errors
+     */
+    public void deliverDue(Duration timeout, WorkQueueConsumer... consumers) {
+        DueWork.await(timeout, List.of(consumers), this::pollIfUndelivered);
+    }
+
+    private List<String> pollIfUndelivered() {
+        List<String> undelivered = new ArrayList<>();
+        try {
+            Table.inTransaction(locator.database, connection -> {
+                OutboxTable table = locator.forProducer(connection, "a test");
+                undelivered.addAll(table.describeUndelivered(connection, clock.instant()));
+            });
+        } catch (SQLException e) {
+            throw new IllegalStateException(
+                    "cannot read the table " + locator.named.table() + ": " + e.getMessage(), e);
+        }
+        if (!undelivered.isEmpty()) {
+            pollRequested.set(true);
+            wakeUp();
+        }
+        return undelivered;
+    }
+
     private void run() {
         try (ListenerRegistration _ = client.addConnectionStateListener(_ -> wakeUp())) {
             for (long waitNanos = 0; !stopped; ) {
                 if (wakeUps.poll(waitNanos, TimeUnit.NANOSECONDS) != null) {
                     machine.wokenUp();
+                }
+                if (pollRequested.getAndSet(false)) {
+                    machine.pollNow(System.nanoTime());
                 }
                 if (closing) {
                     machine.close(System.nanoTime());
@@ -153,13 +196,15 @@ public final class OutboxRelay implements AutoCloseable {
 
     private void moveTasks(Connection connection, OutboxTable table, Round round) throws SQLException {
         if (round.readsStatus()) { // before the move, which should hold its locks only briefly
-            status = Optional.of(table.status(connection, System.currentTimeMillis()));
+            long nowMillis = clock.instant().toEpochMilli();
+            status = Optional.of(table.status(connection, nowMillis, System.currentTimeMillis() - nowMillis));
         }
-        long nowMillis = System.currentTimeMillis();
+        Instant now = clock.instant();
         // This ignores due rows that another transaction has locked. If they stay, a later move finds them.
-        long dueMillis = table.tasks().firstDueAfter(connection, nowMillis);
-        int moved = table.tasks().moveDue(connection, nowMillis);
-        long untilDueNanos = TimeUnit.MILLISECONDS.toNanos(dueMillis - System.currentTimeMillis());
+        long dueMillis = table.tasks().firstDueAfter(connection, now.toEpochMilli());
+        int moved = table.tasks().moveDue(connection, now);
+        long untilDueNanos = TimeUnit.MILLISECONDS.toNanos(
+                dueMillis - Math.max(0, clock.instant().toEpochMilli()));
         machine.moved(round, moved, moved >= TaskTable.MOVE_ROWS, untilDueNanos, System.nanoTime());
     }
 

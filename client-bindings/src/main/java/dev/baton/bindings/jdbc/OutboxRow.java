@@ -9,9 +9,11 @@ import org.jspecify.annotations.Nullable;
  * @param line the line in which the row is now
  * @param queueLine the line of the row's queue, which lies between the other two
  * @param bytes the size of the item
+ * @param key the key of a task; otherwise empty
  * @param item null if the item is large, and has not been read yet
  */
-record OutboxRow(long id, String queue, long line, long queueLine, int bytes, String trace, byte @Nullable [] item) {
+record OutboxRow(
+        long id, String queue, long line, long queueLine, int bytes, String trace, String key, byte @Nullable [] item) {
     /** The line of the rows that producers have just put. */
     static final long NEW = 0;
 

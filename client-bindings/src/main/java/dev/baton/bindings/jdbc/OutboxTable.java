@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  */
 record OutboxTable(Table table, String chroot) {
     /** The columns that an INSERT sets. */
-    static final String COLUMNS = "(chroot, queue_path, payload, trace_context, created_at, retry_at)";
+    static final String COLUMNS = "(chroot, queue_path, task_key, payload, trace_context, created_at, retry_at)";
 
     /** A scan reads items of up to this size, which saves most batches a statement. */
     private static final int SMALL_ITEM_BYTES = 2048;
@@ -37,8 +38,8 @@ record OutboxTable(Table table, String chroot) {
     /** How many rows of each table {@link #hasRowsOfOtherMark} looks at, so that it takes no time. */
     private static final int SAMPLE_ROWS = 10_000;
 
-    /** An SQL expression with its parameters. */
-    record Expression(String sql, List<Object> parameters) {}
+    /** How many rows of each table {@link #describeUndelivered} names. */
+    private static final int DESCRIBED_ROWS = 20;
 
     /** Values of {@code retry_at}, including both ends. */
     private record Range(long from, long to) {}
@@ -48,7 +49,7 @@ record OutboxTable(Table table, String chroot) {
     }
 
     void insert(Connection connection, String queue, byte[] item, String trace) throws SQLException {
-        String sql = "INSERT INTO " + table + " " + COLUMNS + " VALUES (?, ?, ?, ?, ?, ?)";
+        String sql = "INSERT INTO " + table + " " + COLUMNS + " VALUES (?, ?, '', ?, ?, ?, ?)";
         table.execute(connection, sql, chroot, queue, item, trace, System.currentTimeMillis(), OutboxRow.NEW);
     }
 
@@ -86,7 +87,8 @@ record OutboxTable(Table table, String chroot) {
 
     private List<OutboxRow> lock(Connection connection, Range range, int limit) throws SQLException {
         String sql = "SELECT id, queue_path, retry_at, OCTET_LENGTH(payload), trace_context,"
-                + " CASE WHEN OCTET_LENGTH(payload) <= " + SMALL_ITEM_BYTES + " THEN payload END FROM " + table
+                + " CASE WHEN OCTET_LENGTH(payload) <= " + SMALL_ITEM_BYTES + " THEN payload END, task_key FROM "
+                + table
                 + " WHERE retry_at BETWEEN ? AND ? AND chroot = ? ORDER BY retry_at, id LIMIT " + limit
                 + " FOR UPDATE SKIP LOCKED";
         return table.query(connection, sql, this::readRow, range.from(), range.to(), chroot);
@@ -96,7 +98,19 @@ record OutboxTable(Table table, String chroot) {
         String queue = row.getString(2);
         long line = Math.clamp(row.getLong(3), OutboxRow.NEW, OutboxRow.RETRIES);
         return new OutboxRow(
-                row.getLong(1), queue, line, lineOf(queue), row.getInt(4), row.getString(5), row.getBytes(6));
+                row.getLong(1),
+                queue,
+                line,
+                lineOf(queue),
+                row.getInt(4),
+                row.getString(5),
+                keyOf(row, 7),
+                row.getBytes(6));
+    }
+
+    /** The rows that an earlier release has written have a null. */
+    private static String keyOf(ResultSet row, int column) throws SQLException {
+        return Objects.requireNonNullElse(row.getString(column), TaskTable.NO_KEY);
     }
 
     private long lineOf(String queue) {
@@ -154,18 +168,38 @@ record OutboxTable(Table table, String chroot) {
         return rows.stream().map(OutboxRow::id).toList();
     }
 
-    /** Counts the rows and the overdue tasks of all chroots that have this outbox's mark. */
-    OutboxStatus status(Connection connection, long nowMillis) throws SQLException {
+    /**
+     * Counts the rows and the overdue tasks of all chroots that have this outbox's mark.
+     *
+     * @param nowMillis the time by the outbox's clock
+     * @param lagMillis how far that clock is behind the real time, in which the result tells a task's age
+     */
+    OutboxStatus status(Connection connection, long nowMillis, long lagMillis) throws SQLException {
         String sql = "SELECT COUNT(*), MIN(created_at) FROM " + table + " WHERE chroot LIKE ? UNION ALL"
-                + " SELECT COUNT(*), MIN(due_at) FROM " + tasks().table()
+                + " SELECT COUNT(*), MIN(due_at) + ? FROM " + tasks().table()
                 + " WHERE due_at BETWEEN 0 AND ? AND chroot LIKE ?";
         Table.RowMapper<long[]> countAndOldest = row -> new long[] {row.getLong(1), row.getLong(2)};
-        List<long[]> parts = table.query(connection, sql, countAndOldest, sameMark(), nowMillis, sameMark());
+        List<long[]> parts = table.query(connection, sql, countAndOldest, sameMark(), lagMillis, nowMillis, sameMark());
         Optional<Instant> oldest = parts.stream()
                 .filter(part -> part[0] > 0)
                 .map(part -> Instant.ofEpochMilli(part[1]))
                 .min(Instant::compareTo);
         return new OutboxStatus(parts.stream().mapToLong(part -> part[0]).sum(), oldest);
+    }
+
+    /** Describes some of the due tasks and the rows. The tasks are read first, because they move to the outbox. */
+    List<String> describeUndelivered(Connection connection, Instant now) throws SQLException {
+        List<String> lines = new ArrayList<>(describe(connection, tasks().table(), tasks().isDueAt(DueTime.of(now))));
+        lines.addAll(describe(connection, table, Expression.of("chroot = ?", chroot)));
+        return lines;
+    }
+
+    private static List<String> describe(Connection connection, Table from, Expression where) throws SQLException {
+        String sql = "SELECT queue_path, task_key FROM " + from + " WHERE " + where.sql() + " LIMIT " + DESCRIBED_ROWS;
+        Table.RowMapper<String> line = row -> "an item for " + row.getString(1)
+                + (keyOf(row, 2).isEmpty() ? "" : ", key=" + keyOf(row, 2)) + ": it is still in the table " + from
+                + ", because its queue is full or cannot be reached, or an open transaction has locked it";
+        return from.query(connection, sql, line, where.parameters().toArray());
     }
 
     /** Returns whether a sample of the two tables has a row with another mark than this outbox's, which may be none. */
@@ -187,7 +221,8 @@ record OutboxTable(Table table, String chroot) {
     /** Runs the statements with which a relay locks and changes rows, on no row. */
     void rehearse(Connection connection) throws SQLException {
         var unused = lock(connection, new Range(2, 1), 1); // an empty range
-        List<OutboxRow> none = List.of(new OutboxRow(Long.MIN_VALUE, "/", OutboxRow.NEW, OutboxRow.NEW, 0, "", null));
+        List<OutboxRow> none =
+                List.of(new OutboxRow(Long.MIN_VALUE, "/", OutboxRow.NEW, OutboxRow.NEW, 0, "", "", null));
         apply(connection, new Settlement(none, none, none), 0);
         tasks().rehearse(connection);
     }

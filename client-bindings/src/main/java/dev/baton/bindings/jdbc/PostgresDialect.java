@@ -81,6 +81,13 @@ final class PostgresDialect implements Dialect {
 
     @Override
     public void runScript(Connection connection, Table table, List<String> statements) throws SQLException {
+        int commit = statements.stream().map(String::strip).toList().indexOf("COMMIT");
+        if (commit >= 0) { // it would end the savepoint and the timeouts
+            runScript(connection, table, statements.subList(0, commit));
+            connection.commit();
+            runScript(connection, table, statements.subList(commit + 1, statements.size()));
+            return;
+        }
         Savepoint before = connection.setSavepoint();
         try {
             table.execute(connection, "SET LOCAL lock_timeout = '500ms'");
@@ -201,6 +208,18 @@ final class PostgresDialect implements Dialect {
     public String upsert(String into, List<String> columns) {
         return "INSERT" + into + " ON CONFLICT (id) DO UPDATE SET "
                 + columns.stream().map(name -> name + " = EXCLUDED." + name).collect(joining(", "));
+    }
+
+    @Override
+    public Expression isTaskOf(String queue) {
+        // The index omits paths of more than 1,000 bytes, and is used only if the query excludes them too.
+        String indexed = queue.length() <= 250 ? " AND OCTET_LENGTH(queue_path) <= 1000" : "";
+        return Expression.of("queue_path COLLATE \"C\" = ?" + indexed, queue);
+    }
+
+    @Override
+    public String taskKey() {
+        return "task_key COLLATE \"C\"";
     }
 
     @Override

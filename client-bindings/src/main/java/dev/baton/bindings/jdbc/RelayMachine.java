@@ -54,11 +54,16 @@ final class RelayMachine {
         }
     }
 
+    /** Polls now, as when a test has moved the outbox's clock. */
+    void pollNow(long nowNanos) {
+        pollAtNanos = nowNanos;
+    }
+
     /** Polls once more, and stops as soon as there is nothing to do without waiting. */
     void close(long nowNanos) {
         if (!closing) {
             closing = true;
-            pollAtNanos = nowNanos;
+            pollNow(nowNanos);
         }
     }
 

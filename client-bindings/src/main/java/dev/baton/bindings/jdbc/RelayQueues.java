@@ -28,7 +28,6 @@ final class RelayQueues {
     private final FailureLog fullQueues;
 
     private final Map<String, Target> targets = new HashMap<>();
-    private String traceOfPut = "";
 
     private record Target(WorkQueue<byte[]> queue, int maxItems) {}
 
@@ -72,15 +71,15 @@ final class RelayQueues {
         try {
             WorkQueue<byte[]> queue = target(row.queue()).queue();
             ifThrown = Outcome.FAILED; // the queue's order cannot place this item
-            traceOfPut = row.trace();
-            return CallbackFuture.awaited(queue.putAsync(item)).handle((id, wrapped) -> {
-                if (wrapped == null) {
-                    return Outcome.PUT;
-                }
-                Throwable error = CallbackFuture.unwrapped(wrapped);
-                warn(row, error);
-                return concernsQueue(error) ? Outcome.REFUSED : Outcome.FAILED;
-            });
+            return CallbackFuture.awaited(queue.relayAsync(item, row.trace(), row.key()))
+                    .handle((id, wrapped) -> {
+                        if (wrapped == null) {
+                            return Outcome.PUT;
+                        }
+                        Throwable error = CallbackFuture.unwrapped(wrapped);
+                        warn(row, error);
+                        return concernsQueue(error) ? Outcome.REFUSED : Outcome.FAILED;
+                    });
         } catch (RuntimeException e) {
             warn(row, e);
             return CompletableFuture.completedFuture(ifThrown);
@@ -109,8 +108,7 @@ final class RelayQueues {
             targets.clear(); // a producer needs no closing
         }
         WorkQueueOptions<? super byte[]> options = outbox.queueOptions.apply(path);
-        WorkQueue<byte[]> queue =
-                WorkQueue.on(outbox.client, path, DataCodec.bytes(), options.withTraceContext(() -> traceOfPut));
+        WorkQueue<byte[]> queue = WorkQueue.on(outbox.client, path, DataCodec.bytes(), options);
         Target created = new Target(queue, options.maxItems());
         targets.put(path, created);
         try {

@@ -46,7 +46,8 @@ record Schema(Table table, List<String> suffixes, List<Step> steps) {
 
     static Schema ofOutbox(Table table) {
         Step delaysBecomeTasks = new Step(1, "", "delay_millis", /* onlyAdds= */ false);
-        return new Schema(table, List.of("", TaskTable.SUFFIX), List.of(delaysBecomeTasks));
+        Step tasksKeepKeys = new Step(2, "", "task_key", /* onlyAdds= */ true);
+        return new Schema(table, List.of("", TaskTable.SUFFIX), List.of(delaysBecomeTasks, tasksKeepKeys));
     }
 
     /** Fails if a table that exists lacks a step. The connection must be in a transaction. */
@@ -57,9 +58,14 @@ record Schema(Table table, List<String> suffixes, List<Step> steps) {
         }
     }
 
-    /** Applies the steps that only add to the tables that exist, and fails if they lack another one. */
+    /** Applies the steps that only add, and fails if the tables lack another one. A step needs all the tables. */
     void upgrade(DataSource database) throws SQLException {
-        retryWhileBusy(database, this::applySteps);
+        retryWhileBusy(database, connection -> {
+            List<Step> missing = automaticSteps(connection);
+            if (!missing.isEmpty() && allExist(connection, table)) {
+                apply(connection, missing);
+            }
+        });
     }
 
     /**
@@ -71,15 +77,21 @@ record Schema(Table table, List<String> suffixes, List<Step> steps) {
             String script = script(Dialect.of(connection), "");
             // Tables further along the search path may be those of another application.
             Table own = table.inSchema(connection, connection.getSchema());
-            if (!columns(connection, own.name()).isEmpty()) {
-                applySteps(connection);
+            List<Step> missing = columns(connection, own.name()).isEmpty() ? List.of() : automaticSteps(connection);
+            if (!allExist(connection, own)) {
+                run(connection, script);
             }
-            for (String suffix : suffixes) {
-                if (columns(connection, own + suffix).isEmpty()) {
-                    run(connection, script);
-                }
-            }
+            apply(connection, missing);
         });
+    }
+
+    private boolean allExist(Connection connection, Table main) throws SQLException {
+        for (String suffix : suffixes) {
+            if (columns(connection, main + suffix).isEmpty()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Runs work in a transaction. While other sessions are in the way, tries again until the table's timeout. */
@@ -112,12 +124,17 @@ record Schema(Table table, List<String> suffixes, List<Step> steps) {
         }
     }
 
-    private void applySteps(Connection connection) throws SQLException {
-        Dialect dialect = Dialect.of(connection);
+    /** Returns the missing steps, and fails unless all of them only add. */
+    private List<Step> automaticSteps(Connection connection) throws SQLException {
         List<Step> missing = missingSteps(connection);
         if (!missing.stream().allMatch(Step::onlyAdds)) {
-            throw new OutdatedTableException(advice(dialect, missing));
+            throw new OutdatedTableException(advice(Dialect.of(connection), missing));
         }
+        return missing;
+    }
+
+    private void apply(Connection connection, List<Step> missing) throws SQLException {
+        Dialect dialect = Dialect.of(connection);
         try {
             for (Step step : missing) {
                 run(connection, script(dialect, step));

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * The table in which tasks and delayed items wait until they are due. A row is locked only by a transaction that
- * schedules or cancels its key, and by a relay's short move to the outbox. So exactly one of a cancellation and a move
+ * changes its key, and by a relay's short move to the outbox. So exactly one of a cancellation and a move
  * gets the row, and neither waits for the ensemble.
  *
  * @param outbox the table to which due rows are moved. This table has the same schema, the same name with a suffix, and
@@ -33,13 +33,20 @@ record TaskTable(OutboxTable outbox) {
     static final String NO_KEY = "";
 
     private static final int ID_BYTES = 16;
-    private static final Instant LATEST = Instant.ofEpochMilli(Long.MAX_VALUE);
 
     /** The columns after the id. */
     private static final List<String> COLUMNS =
-            List.of("chroot", "queue_path", "task_key", "payload", "trace_context", "due_at");
+            List.of("chroot", "queue_path", "task_key", "payload", "trace_context", "due_at", "rounding_nanos");
 
     private record Due(String queue, byte[] id) {}
+
+    /** A task to be written. */
+    record NewTask(String queue, String key, byte[] item, String trace, DueTime due) {}
+
+    @FunctionalInterface
+    private interface Change {
+        boolean apply(byte[] id) throws SQLException;
+    }
 
     /** Rejects a key that a database would truncate, or for which PostgreSQL would abort the transaction. */
     static String checkKey(String key) {
@@ -57,84 +64,140 @@ record TaskTable(OutboxTable outbox) {
     }
 
     /** Returns the table for an application's statements, which wait for a row as long as its transaction allows. */
-    private Table tableOfCaller() {
+    Table tableOfCaller() {
         return table().withTimeoutSeconds(0);
     }
 
+    TaskReader reader() {
+        return new TaskReader(this);
+    }
+
     /** Adds a task, or replaces the one with its key. */
-    void schedule(Connection connection, String queue, String key, byte[] item, String trace, Instant time)
-            throws SQLException {
+    void schedule(Connection connection, NewTask task) throws SQLException {
         String upsert = Dialect.of(connection).upsert(into(), COLUMNS);
-        Object[] values = {idOf(queue, key), outbox.chroot(), queue, key, item, trace, dueAt(time)};
-        tableOfCaller().execute(connection, upsert, values);
+        tableOfCaller().execute(connection, upsert, valuesOf(idOf(task.queue(), task.key()), outbox.chroot(), task));
+    }
+
+    /**
+     * Adds a task unless its key has one, and returns whether it did. An existing task is locked, so that it runs only
+     * after the caller's transaction, whose changes it may be meant to handle.
+     */
+    boolean scheduleIfAbsent(Connection connection, NewTask task) throws SQLException {
+        return withKeyLocked(connection, task.queue(), task.key(), id -> {
+            String sql = "UPDATE " + table() + " SET id = ?, " + String.join(" = ?, ", COLUMNS) + " = ?"
+                    + " WHERE id = ? AND queue_path = ''";
+            Object[] values = Stream.concat(Stream.of(valuesOf(id, outbox.chroot(), task)), Stream.of((Object) id))
+                    .toArray();
+            return tableOfCaller().execute(connection, sql, values) > 0;
+        });
     }
 
     /** Deletes the task with a key, and returns whether there was one. */
     boolean cancel(Connection connection, String queue, String key) throws SQLException {
+        return withKeyLocked(connection, queue, key, id -> {
+            String sql = "DELETE FROM " + table() + " WHERE id = ? AND queue_path <> ''";
+            boolean found = tableOfCaller().execute(connection, sql, (Object) id) > 0;
+            if (!found) {
+                deletePlaceholder(connection, id);
+            }
+            return found;
+        });
+    }
+
+    /** Makes the task with a key due, unless it already is, and returns whether there is one. */
+    boolean runNow(Connection connection, String queue, String key, Instant now) throws SQLException {
+        long millis = DueTime.of(now, now).millis();
+        return withKeyLocked(connection, queue, key, id -> {
+            boolean found = !deletePlaceholder(connection, id);
+            if (found) {
+                String sql = "UPDATE " + table() + " SET due_at = ?, rounding_nanos = 0 WHERE id = ? AND due_at > ?";
+                tableOfCaller().execute(connection, sql, millis, id, millis);
+            }
+            return found;
+        });
+    }
+
+    /**
+     * Locks a key, with a placeholder if it has no row, which the change must replace or delete. A statement that finds
+     * no row would lock the gap in MySQL, which blocks other keys. Elsewhere, it would miss a row that is newer than its
+     * snapshot, as when it has waited for a transaction that cancelled the key and scheduled it again.
+     */
+    private boolean withKeyLocked(Connection connection, String queue, String key, Change change) throws SQLException {
         if (connection.getAutoCommit()) {
-            AtomicBoolean cancelled = new AtomicBoolean();
-            Table.inTransaction(connection, transaction -> cancelled.set(cancel(transaction, queue, key)));
-            return cancelled.get();
+            AtomicBoolean result = new AtomicBoolean();
+            Table.inTransaction(connection, transaction -> result.set(withKeyLocked(transaction, queue, key, change)));
+            return result.get();
         }
-        // Lock the key first, with a placeholder if it has no row. A DELETE that finds no row locks the gap in MySQL,
-        // which blocks other keys. Elsewhere, it misses a row that is newer than its snapshot, as when it has waited
-        // for a transaction that cancelled the key and scheduled it again.
-        Table table = tableOfCaller();
-        Object id = idOf(queue, key);
+        byte[] id = idOf(queue, key);
         // The placeholder has no queue, and is never due.
-        Object[] placeholder = {id, "", "", "", new byte[0], "", Long.MAX_VALUE};
-        Dialect.of(connection).lockTask(connection, table, into(), placeholder);
-        if (table.execute(connection, "DELETE FROM " + table + " WHERE id = ? AND queue_path <> ''", id) > 0) {
-            return true;
-        }
-        table.execute(connection, "DELETE FROM " + table + " WHERE id = ? AND queue_path = ''", id);
-        return false;
+        NewTask placeholder = new NewTask("", NO_KEY, new byte[0], "", DueTime.of(Instant.MAX));
+        Dialect.of(connection).lockTask(connection, tableOfCaller(), into(), valuesOf(id, "", placeholder));
+        return change.apply(id);
+    }
+
+    private boolean deletePlaceholder(Connection connection, byte[] id) throws SQLException {
+        String sql = "DELETE FROM " + table() + " WHERE id = ? AND queue_path = ''";
+        return tableOfCaller().execute(connection, sql, (Object) id) > 0;
+    }
+
+    private static Object[] valuesOf(byte[] id, String chroot, NewTask task) {
+        DueTime due = task.due();
+        return new Object[] {
+            id, chroot, task.queue(), task.key(), task.item(), task.trace(), due.millis(), due.roundingNanos()
+        };
     }
 
     /**
      * Moves due rows to the lines of their queues in the outbox. The connection must be in a transaction at READ
      * COMMITTED.
      *
+     * @param now the time by the outbox's clock
      * @return the number of rows. If it is at least {@link #MOVE_ROWS}, more may be due
      */
-    int moveDue(Connection connection, long nowMillis) throws SQLException {
-        List<Due> rows = new ArrayList<>(lockDue(connection, nowMillis, "ASC"));
+    int moveDue(Connection connection, Instant now) throws SQLException {
+        List<Due> rows = new ArrayList<>(lockDue(connection, DueTime.of(now), "ASC"));
         if (rows.size() == MOVE_ROWS) {
             // A task that falls due during a burst in another queue does not wait for it.
             Set<String> inBurst = rows.stream().map(Due::queue).collect(Collectors.toSet());
-            lockDue(connection, nowMillis, "DESC").stream()
+            lockDue(connection, DueTime.of(now), "DESC").stream()
                     .filter(row -> !inBurst.contains(row.queue()))
                     .forEach(rows::add);
         }
-        move(connection, rows, nowMillis);
+        move(connection, rows);
         return rows.size();
     }
 
     /** Locks the first due rows in the given order. */
-    private List<Due> lockDue(Connection connection, long nowMillis, String order) throws SQLException {
-        // Without the lower bound, PostgreSQL would scan the whole table until it has analyzed it.
-        String sql = "SELECT queue_path, id FROM " + table() + " WHERE chroot = ? AND due_at BETWEEN 0 AND ?"
-                + " ORDER BY due_at " + order + " LIMIT " + MOVE_ROWS + " FOR UPDATE SKIP LOCKED";
+    private List<Due> lockDue(Connection connection, DueTime now, String order) throws SQLException {
+        Expression due = isDueAt(now);
+        String sql = "SELECT queue_path, id FROM " + table() + " WHERE " + due.sql() + " ORDER BY due_at " + order
+                + " LIMIT " + MOVE_ROWS + " FOR UPDATE SKIP LOCKED";
         return table().query(
-                        connection, sql, row -> new Due(row.getString(1), row.getBytes(2)), outbox.chroot(), nowMillis);
+                        connection,
+                        sql,
+                        row -> new Due(row.getString(1), row.getBytes(2)),
+                        due.parameters().toArray());
     }
 
-    private void move(Connection connection, List<Due> rows, long nowMillis) throws SQLException {
-        OutboxTable.Expression line =
-                outbox.lineAmong(rows.stream().map(Due::queue).toList());
+    Expression isDueAt(DueTime now) {
+        return Expression.of("chroot = ?", outbox.chroot()).and(now.orEarlier());
+    }
+
+    private void move(Connection connection, List<Due> rows) throws SQLException {
+        Expression line = outbox.lineAmong(rows.stream().map(Due::queue).toList());
         String copy = "INSERT INTO " + outbox.table() + " " + OutboxTable.COLUMNS
-                + " SELECT chroot, queue_path, payload, trace_context, ?, " + line.sql() + " FROM " + table();
+                + " SELECT chroot, queue_path, task_key, payload, trace_context, ?, " + line.sql() + " FROM " + table();
         List<byte[]> ids = rows.stream().map(Due::id).toList();
-        Object[] parameters =
-                Stream.concat(Stream.of(nowMillis), line.parameters().stream()).toArray();
+        Object[] parameters = Stream.concat(Stream.of(System.currentTimeMillis()), line.parameters().stream())
+                .toArray();
         table().executeOnRows(connection, ids, copy, parameters);
         table().deleteRows(connection, ids);
     }
 
     /** Runs the statements of a move on no row. */
     void rehearse(Connection connection) throws SQLException {
-        var unused = lockDue(connection, -1, "ASC");
-        move(connection, List.of(new Due("/", idOf("/", NO_KEY))), 0);
+        var unused = lockDue(connection, new DueTime(-1, 0), "ASC");
+        move(connection, List.of(new Due("/", idOf("/", NO_KEY))));
     }
 
     /** Returns the first due time after the given one, or {@link Long#MAX_VALUE} if there is none. */
@@ -153,19 +216,10 @@ record TaskTable(OutboxTable outbox) {
     }
 
     /** Returns a hash, so that keys are compared exactly whatever the collation is, and the index stays small. */
-    private byte[] idOf(String queue, String key) {
+    byte[] idOf(String queue, String key) {
         String name = key.equals(NO_KEY) ? UUID.randomUUID().toString() : outbox.chroot() + '\0' + queue + '\0' + key;
         ByteBuffer chars = ByteBuffer.allocate(name.length() * Character.BYTES);
         chars.asCharBuffer().put(name); // a charset would replace unpaired surrogates
         return Arrays.copyOf(Table.sha256(chars.array()), ID_BYTES);
-    }
-
-    /** Rounds up, so that a task is never early. A time in the past gets no priority over the tasks that are due. */
-    private static long dueAt(Instant time) {
-        Instant now = Instant.now();
-        if (!time.isAfter(now)) {
-            return now.toEpochMilli();
-        }
-        return time.isBefore(LATEST) ? time.plusNanos(999_999).toEpochMilli() : Long.MAX_VALUE;
     }
 }

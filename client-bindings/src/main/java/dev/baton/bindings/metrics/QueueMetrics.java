@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -55,10 +56,20 @@ public final class QueueMetrics implements MeterBinder {
                 "oldest.age",
                 "seconds",
                 "Time since the oldest item that is not delayed was added; 0 if there is none",
-                status -> status.oldest()
-                        .map(added -> Math.max(
-                                0, Duration.between(added, Instant.now()).toMillis() / 1e3))
-                        .orElse(0.0));
+                status -> secondsSince(status.oldest()));
+        gauge(
+                registry,
+                "failing.age",
+                "seconds",
+                "Time since the first failure of the items that are being retried; 0 if there is none",
+                status -> secondsSince(status.failingSince()));
+        gauge(registry, "paused", null, "1 while the queue is paused, otherwise 0", status -> status.paused() ? 1 : 0);
+    }
+
+    private static double secondsSince(Optional<Instant> time) {
+        return time.map(then ->
+                        Math.max(0, Duration.between(then, Instant.now()).toMillis() / 1e3))
+                .orElse(0.0);
     }
 
     private void gauge(

@@ -5,13 +5,15 @@ CREATE TABLE IF NOT EXISTS baton_outbox (
     payload VARBINARY NOT NULL,
     trace_context VARCHAR(512) NOT NULL,
     created_at BIGINT NOT NULL,
-    retry_at BIGINT NOT NULL
+    retry_at BIGINT NOT NULL,
+    task_key VARCHAR(500)
 );
 
 CREATE INDEX IF NOT EXISTS baton_outbox_retry_at ON baton_outbox (retry_at, id);
 
 -- The id is a hash of chroot, queue_path and task_key. After an UPDATE of one of them, the task still runs, but can be
 -- neither cancelled nor replaced.
+-- due_at is in milliseconds since the epoch, and has been rounded up by rounding_nanos.
 CREATE TABLE IF NOT EXISTS baton_outbox_tasks (
     id BINARY(16) NOT NULL PRIMARY KEY,
     chroot VARCHAR(500) NOT NULL,
@@ -19,7 +21,10 @@ CREATE TABLE IF NOT EXISTS baton_outbox_tasks (
     task_key VARCHAR(500) NOT NULL,
     payload VARBINARY NOT NULL,
     trace_context VARCHAR(512) NOT NULL,
-    due_at BIGINT NOT NULL
+    due_at BIGINT NOT NULL,
+    rounding_nanos INT
 );
 
 CREATE INDEX IF NOT EXISTS baton_outbox_tasks_due_at ON baton_outbox_tasks (due_at);
+
+CREATE INDEX IF NOT EXISTS baton_outbox_tasks_key ON baton_outbox_tasks (queue_path, task_key, id);

@@ -5,13 +5,15 @@ CREATE TABLE IF NOT EXISTS baton_outbox (
     payload BYTEA NOT NULL,
     trace_context VARCHAR(512) NOT NULL,
     created_at BIGINT NOT NULL,
-    retry_at BIGINT NOT NULL
+    retry_at BIGINT NOT NULL,
+    task_key VARCHAR(500)
 );
 
 CREATE INDEX IF NOT EXISTS baton_outbox_retry_at ON baton_outbox (retry_at, id);
 
 -- The id is a hash of chroot, queue_path and task_key. After an UPDATE of one of them, the task still runs, but can be
 -- neither cancelled nor replaced.
+-- due_at is in milliseconds since the epoch, and has been rounded up by rounding_nanos.
 CREATE TABLE IF NOT EXISTS baton_outbox_tasks (
     id BYTEA NOT NULL PRIMARY KEY,
     chroot VARCHAR(500) NOT NULL,
@@ -19,7 +21,12 @@ CREATE TABLE IF NOT EXISTS baton_outbox_tasks (
     task_key VARCHAR(500) NOT NULL,
     payload BYTEA NOT NULL,
     trace_context VARCHAR(512) NOT NULL,
-    due_at BIGINT NOT NULL
+    due_at BIGINT NOT NULL,
+    rounding_nanos INT
 );
 
 CREATE INDEX IF NOT EXISTS baton_outbox_tasks_due_at ON baton_outbox_tasks (due_at);
+
+-- The collation serves searches by prefix. With a longer path, an entry could exceed the size that an index allows.
+CREATE INDEX IF NOT EXISTS baton_outbox_tasks_key
+    ON baton_outbox_tasks (queue_path COLLATE "C", task_key COLLATE "C", id) WHERE OCTET_LENGTH(queue_path) <= 1000;

@@ -271,6 +271,7 @@ final class RelaySimulation {
                         item.queue.line,
                         item.bytes,
                         "",
+                        "",
                         null))
                 .collect(Collectors.toList());
     }

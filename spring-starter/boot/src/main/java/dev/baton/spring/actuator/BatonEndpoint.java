@@ -14,6 +14,7 @@ import dev.baton.recipes.scheduler.JobStatus;
 import dev.baton.spring.config.ConfigRefusals;
 import dev.baton.spring.job.BatonJobRegistry;
 import dev.baton.spring.lock.ActiveLock;
+import dev.baton.spring.queue.QueueTemplate;
 import dev.baton.spring.recipes.RecipeSource;
 import java.time.Instant;
 import java.util.Comparator;
@@ -41,7 +42,7 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
  * a timeout of one second for all jobs together. Everything else is local state.
  *
  * <p>The endpoint is read-only by default. {@code management.endpoint.baton.access=unrestricted} enables the operations
- * on jobs.
+ * on jobs, queues and tasks. Finding and listing tasks count as such operations, because keys and payloads name customers.
  */
 @Endpoint(id = "baton", defaultAccess = Access.READ_ONLY)
 public final class BatonEndpoint {
@@ -49,6 +50,7 @@ public final class BatonEndpoint {
 
     private final Map<String, BatonClient> clients;
     private final ObjectProvider<RecipeSource> recipes;
+    private final ObjectProvider<QueueTemplate> queues;
     private final @Nullable ConfigRefusals refusals;
 
     /**
@@ -58,9 +60,13 @@ public final class BatonEndpoint {
      * @param refusals the refused configuration changes; null if the import is disabled
      */
     public BatonEndpoint(
-            Map<String, BatonClient> clients, ObjectProvider<RecipeSource> recipes, @Nullable ConfigRefusals refusals) {
+            Map<String, BatonClient> clients,
+            ObjectProvider<RecipeSource> recipes,
+            ObjectProvider<QueueTemplate> queues,
+            @Nullable ConfigRefusals refusals) {
         this.clients = Map.copyOf(clients);
         this.recipes = recipes;
+        this.queues = queues;
         this.refusals = refusals;
     }
 
@@ -104,7 +110,7 @@ public final class BatonEndpoint {
     @RegisterReflectionForBinding(JobRun.class)
     public Map<String, Object> operate(@Selector String kind, @Selector String name, @Selector String action) {
         if (!kind.equals("jobs")) {
-            throw invalid("unknown kind '" + kind + "'; expected jobs");
+            throw invalid("unknown kind '" + kind + "'; expected jobs. For tasks and queues, post to KIND/ACTION");
         }
         JobControl job;
         try {
@@ -119,6 +125,56 @@ public final class BatonEndpoint {
             case "resume" -> describe(job.resume());
             default -> throw invalid("unknown action '" + action + "'; expected run, cancel, pause or resume");
         };
+    }
+
+    /**
+     * Returns the number of waiting tasks in each queue, for {@code GET /actuator/baton/tasks}.
+     *
+     * @param kind {@code tasks}
+     */
+    @ReadOperation
+    public Map<String, Object> count(@Selector String kind) {
+        if (!kind.equals("tasks")) {
+            throw invalid("unknown kind '" + kind + "'; expected tasks");
+        }
+        return withQueues(operations -> Map.of("tasks", operations.queues().countTasks()));
+    }
+
+    /**
+     * Acts on a queue or on its tasks, for example {@code POST /actuator/baton/tasks/find}. The other parameters come in
+     * the body, because a queue's name and a key can contain slashes, and a key does not belong in an access log.
+     *
+     * @param kind {@code tasks} or {@code queues}
+     */
+    @WriteOperation
+    @SuppressWarnings("deprecation") // Spring Boot 3 knows no other annotation for an optional parameter
+    public Map<String, Object> operateOnQueue(
+            @Selector String kind,
+            @Selector String action,
+            String queue,
+            @org.springframework.lang.Nullable String key,
+            @org.springframework.lang.Nullable String prefix,
+            @org.springframework.lang.Nullable String from,
+            @org.springframework.lang.Nullable String until,
+            @org.springframework.lang.Nullable String after,
+            @org.springframework.lang.Nullable Integer limit,
+            @org.springframework.lang.Nullable String payload,
+            @org.springframework.lang.Nullable String dueAt) {
+        var request = new QueueOperations.Request(queue, key, prefix, from, until, after, limit, payload, dueAt);
+        return withQueues(operations -> switch (kind) {
+            case "tasks" -> operations.onTasks(action, request);
+            case "queues" -> operations.onQueue(action, queue);
+            default -> throw invalid("unknown kind '" + kind + "'; expected tasks or queues");
+        });
+    }
+
+    private Map<String, Object> withQueues(Function<QueueOperations, Map<String, Object>> operation) {
+        List<String> consumed = all(WorkQueueConsumer.class, WorkQueueConsumer::path);
+        try {
+            return operation.apply(new QueueOperations(queues.getObject(), consumed));
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw invalid(String.valueOf(e.getMessage()));
+        }
     }
 
     private static InvalidEndpointRequestException invalid(String message) {

@@ -4,6 +4,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.config.ConfigRefusals;
+import dev.baton.spring.queue.QueueTemplate;
 import dev.baton.spring.recipes.RecipeSource;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
@@ -30,7 +31,8 @@ public final class BatonEndpointAutoConfiguration {
     BatonEndpoint batonEndpoint(
             Map<String, BatonClient> clients,
             ObjectProvider<RecipeSource> recipes,
+            ObjectProvider<QueueTemplate> queues,
             ObjectProvider<ConfigRefusals> refusals) {
-        return new BatonEndpoint(clients, recipes, refusals.getIfAvailable());
+        return new BatonEndpoint(clients, recipes, queues, refusals.getIfAvailable());
     }
 }

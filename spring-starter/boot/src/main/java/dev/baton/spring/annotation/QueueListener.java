@@ -21,7 +21,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       deserialized by the application's Jackson mapper.
  *   <li><b>Outcome:</b> the item is acknowledged when the method returns, or when the {@code Future} or
  *       {@code CompletionStage} that it returns has completed. After an exception it is retried, and becomes a dead
- *       letter after the last attempt.
+ *       letter after the last attempt. By default, that takes about three hours.
  *   <li><b>Locks:</b> if the method's own {@link ClusterLock} is busy or the servers are unavailable, the item
  *       is redelivered later, and the attempt does not count. Other items overtake it. After a wait has timed out, the
  *       listener waits at most 50 ms for its locks, for five times as long as that wait. A lock that an ACL forbids, an
@@ -54,12 +54,12 @@ public @interface QueueListener {
     /**
      * The maximum number of attempts per item; see {@link dev.baton.recipes.queue.WorkQueueOptions#withMaxAttempts}.
      */
-    String maxAttempts() default "10";
+    String maxAttempts() default "15";
 
     /** The delay before the first retry, such as {@code 500ms}. It doubles with each further failure. */
     String backoff() default "1s";
 
-    /** The maximum delay between retries. The default is one minute, or {@link #backoff} if that is longer. */
+    /** The maximum delay between retries. The default is one hour, or {@link #backoff} if that is longer. */
     String maxBackoff() default "";
 
     /** The maximum number of dead letters; see {@link dev.baton.recipes.queue.WorkQueueOptions#withMaxDeadLetters}. */

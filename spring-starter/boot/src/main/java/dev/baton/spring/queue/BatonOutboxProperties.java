@@ -16,6 +16,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param initializeSchema When to create or extend the outbox tables: embedded (in-memory databases only), always or never.
  * @param tableName Name of the outbox table, optionally with its schema. The table of the tasks adds _tasks to it.
  * @param pollInterval How often to look for rows and tasks that another instance has left, or that wait for a retry.
+ * @param clock Name of the Clock bean that decides when tasks and delayed items are due, so that a test can move it. By
+ *     default, they follow the real time, as leases, jobs and retries always do.
  * @param transactionManager Bean name of the transaction manager whose database has the outbox. By default, the
  *     primary one among those that are not reactive.
  * @param markEmbeddedRows Whether an instance with an embedded server, or a test with BatonTest, marks its rows and
@@ -28,5 +30,6 @@ public record BatonOutboxProperties(
         @DefaultValue("embedded") SchemaInitialization initializeSchema,
         @DefaultValue("baton_outbox") String tableName,
         @DefaultValue("1s") Duration pollInterval,
+        @Nullable String clock,
         @Nullable String transactionManager,
         @DefaultValue("true") boolean markEmbeddedRows) {}

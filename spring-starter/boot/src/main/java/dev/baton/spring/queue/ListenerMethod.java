@@ -53,7 +53,7 @@ import org.springframework.util.StringValueResolver;
 
 /** A {@link QueueListener} method. The constructor validates everything that can be checked before the first item. */
 final class ListenerMethod implements ItemHandler<Object>, TracedHandler, TransactionalHandler {
-    private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
+    private static final Duration MAX_BACKOFF = Duration.ofHours(1);
 
     final String queue;
     final int concurrency;

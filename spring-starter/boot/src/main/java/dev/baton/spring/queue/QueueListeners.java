@@ -159,9 +159,13 @@ final class QueueListeners implements AttributeCheck, BeanPostProcessor, SmartIn
                 .toArray(CompletableFuture<?>[]::new));
     }
 
+    List<WorkQueueConsumer> consumers() {
+        return running.stream().map(Running::consumer).toList();
+    }
+
     @Override
     public Stream<?> recipes() {
-        return running.stream().map(Running::consumer);
+        return consumers().stream();
     }
 
     @Override

@@ -1,12 +1,24 @@
 package dev.baton.spring.queue;
 
+import dev.baton.bindings.jdbc.TaskPage;
+import dev.baton.bindings.jdbc.TaskQuery;
+import dev.baton.bindings.jdbc.WaitingTask;
+import dev.baton.client.DataCodec;
+import dev.baton.recipes.queue.DueWork;
 import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.spring.transaction.CallKind;
 import dev.baton.spring.transaction.TransactionState;
 import dev.baton.spring.transaction.Transactions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -28,9 +40,12 @@ import org.springframework.util.function.SingletonSupplier;
  * have to be moved or cancelled, use {@link #schedule}.
  */
 public class QueueTemplate {
+    private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(10);
+
     private final WorkQueues queues;
     private final @Nullable Outbox outbox;
     private final CallKind putWithoutOutbox;
+    private final ListableBeanFactory beans;
 
     /** Looked up on first use, because a bean's declared type may not reveal that it is reactive. */
     private final Supplier<Boolean> hasReactiveManager;
@@ -41,13 +56,26 @@ public class QueueTemplate {
 
         void schedule(String queue, String key, byte[] item, Instant time);
 
+        boolean scheduleIfAbsent(String queue, String key, byte[] item, Instant time);
+
+        boolean runNow(String queue, String key);
+
         boolean cancel(String queue, String key);
+
+        Optional<WaitingTask<byte[]>> findTask(String queue, String key);
+
+        TaskPage<byte[]> listTasks(String queue, TaskQuery query);
+
+        SortedMap<String, Long> countTasks();
+
+        void deliverDue(Duration timeout, List<WorkQueueConsumer> consumers);
     }
 
     QueueTemplate(WorkQueues queues, @Nullable Outbox outbox, CallKind putWithoutOutbox, ListableBeanFactory beans) {
         this.queues = queues;
         this.outbox = outbox;
         this.putWithoutOutbox = putWithoutOutbox;
+        this.beans = beans;
         this.hasReactiveManager = SingletonSupplier.of(() -> Transactions.hasReactiveManager(beans));
     }
 
@@ -124,7 +152,8 @@ public class QueueTemplate {
     /**
      * Schedules a task: an item that waits in the database, and is added to the queue at a given time. It replaces the
      * waiting task with the same queue and key. If that task was due and is already on its way to the queue, both run.
-     * A task runs at least once, and is never early by the clock of the instance that finds it due.
+     * A task runs at least once, and is never early by the clock of the instance that finds it due, which {@code
+     * baton.outbox.clock} can name.
      *
      * <p>The call commits or rolls back with this thread's transaction, and commits immediately if there is none. It
      * cannot join a reactive transaction. It never waits for the ensemble, but it waits for another open transaction that has scheduled
@@ -139,8 +168,29 @@ public class QueueTemplate {
      */
     public void schedule(String queue, String key, Object payload, Instant time) {
         Outbox tasks = requireOutbox(queue);
-        var unused = queues.raw(queue); // registers the queue's meters
+        queues.track(queue);
         tasks.schedule(queue, key, queues.encode(payload), Objects.requireNonNull(time, "time"));
+    }
+
+    /**
+     * Like {@link #schedule}, but keeps a task that is already waiting. That task then runs only after this thread's
+     * transaction has ended.
+     *
+     * @return true if the task was added, also if an earlier one with its key is already on its way or running
+     */
+    public boolean scheduleIfAbsent(String queue, String key, Object payload, Instant time) {
+        Outbox tasks = requireOutbox(queue);
+        queues.track(queue);
+        return tasks.scheduleIfAbsent(queue, key, queues.encode(payload), Objects.requireNonNull(time, "time"));
+    }
+
+    /**
+     * Makes the waiting task with a key due now. It commits, waits and fails like {@link #schedule}.
+     *
+     * @return false if there is no such task, or if it was due and is already on its way to the queue
+     */
+    public boolean runNow(String queue, String key) {
+        return requireOutbox(queue).runNow(queue, key);
     }
 
     /**
@@ -153,9 +203,81 @@ public class QueueTemplate {
         return requireOutbox(queue).cancel(queue, key);
     }
 
+    /**
+     * Returns the waiting task with a key. The call locks nothing, and joins this thread's transaction on the outbox's
+     * database, if there is one.
+     *
+     * @param type the type of the payload. {@code String} returns any JSON as it is stored
+     * @return empty if there is none, or if it was due and is already on its way to the queue
+     * @throws IllegalArgumentException if the payload cannot be read as that type
+     * @throws IllegalStateException without {@code baton.outbox.enabled=true}
+     */
+    public <T> Optional<WaitingTask<T>> findTask(String queue, String key, Class<T> type) {
+        return requireOutbox(queue).findTask(queue, key).map(decoder(queue, type));
+    }
+
+    /** Returns a page of a queue's waiting tasks and delayed items. It reads and fails like {@link #findTask}. */
+    public <T> TaskPage<T> listTasks(String queue, TaskQuery query, Class<T> type) {
+        TaskPage<byte[]> page = requireOutbox(queue).listTasks(queue, query);
+        return new TaskPage<>(page.tasks().stream().map(decoder(queue, type)).toList(), page.next());
+    }
+
+    /**
+     * Counts the waiting tasks and delayed items of each queue that has any. The database reads all of them for this.
+     *
+     * @return the numbers by the names of the queues, such as {@code orders}. A queue outside {@code /queues} has its path
+     */
+    public SortedMap<String, Long> countTasks() {
+        SortedMap<String, Long> counts = new TreeMap<>();
+        requireOutbox("any queue").countTasks().forEach((path, count) -> counts.put(WorkQueues.nameOf(path), count));
+        return Collections.unmodifiableSortedMap(counts);
+    }
+
+    private <T> Function<WaitingTask<byte[]>, WaitingTask<T>> decoder(String queue, Class<T> type) {
+        @SuppressWarnings("unchecked") // the codec returns this type, or its wrapper class
+        DataCodec<T> codec = (DataCodec<T>) queues.codec(type);
+        return task -> {
+            try {
+                return new WaitingTask<>(task.key(), task.dueAt(), codec.decode(task.payload()));
+            } catch (RuntimeException e) {
+                throw new IllegalArgumentException(
+                        "cannot read the task '" + task.key() + "' of " + queue + " as " + type.getName()
+                                + "; byte[].class reads any payload",
+                        e);
+            }
+        };
+    }
+
+    /** Calls {@link #deliverDue(Duration)} with a timeout of ten seconds. */
+    public void deliverDue() {
+        deliverDue(DELIVERY_TIMEOUT);
+    }
+
+    /**
+     * For tests: delivers everything that is due by the clock that {@code baton.outbox.clock} names, and waits until this
+     * application's listeners have finished their items, including the tasks that they schedule for now. An item is
+     * finished once it is acknowledged or a dead letter, so this waits for retries, which follow the real time. It does not
+     * wait for the items of a paused queue.
+     *
+     * @throws AssertionError after the timeout. It names the unfinished items and their errors
+     * @throws IllegalStateException in a transaction, whose tasks nobody else can see
+     */
+    public void deliverDue(Duration timeout) {
+        if (TransactionState.current() != TransactionState.NONE) {
+            throw new IllegalStateException("cannot deliver what is due in a transaction, because the listeners see"
+                    + " neither its tasks nor its data. Remove @Transactional from the test, or commit first.");
+        }
+        List<WorkQueueConsumer> consumers = beans.getBean(QueueListeners.class).consumers();
+        if (outbox == null) {
+            DueWork.await(timeout, consumers, List::of);
+        } else {
+            outbox.deliverDue(timeout, consumers);
+        }
+    }
+
     private Outbox requireOutbox(String queue) {
         if (outbox == null) {
-            throw new IllegalStateException("a task for " + queue + " cannot be scheduled or cancelled without the"
+            throw new IllegalStateException("a task for " + queue + " cannot be used without the"
                     + " outbox, because tasks wait in your database. Set baton.outbox.enabled=true.");
         }
         refuseNonBlockingThread("a task for " + queue);
@@ -173,7 +295,7 @@ public class QueueTemplate {
     }
 
     /**
-     * Returns the underlying queue of serialized payloads, for access to its status and dead letters. Do not close it.
+     * Returns the underlying queue of serialized payloads, to pause it, or for its status, retries and dead letters. Do not close it.
      */
     public WorkQueue<byte[]> queue(String queue) {
         return queues.raw(queue);

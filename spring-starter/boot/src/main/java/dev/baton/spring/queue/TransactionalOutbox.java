@@ -5,8 +5,13 @@ import static dev.baton.spring.autoconfigure.BatonConfigurationException.checked
 import dev.baton.bindings.jdbc.JdbcOutbox;
 import dev.baton.bindings.jdbc.OutboxRelay;
 import dev.baton.bindings.jdbc.OutboxStatus;
+import dev.baton.bindings.jdbc.TaskPage;
+import dev.baton.bindings.jdbc.TaskQuery;
+import dev.baton.bindings.jdbc.WaitingTask;
 import dev.baton.client.BatonClient;
+import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.autoconfigure.BatonConnectionDetails;
 import dev.baton.spring.jdbc.ManagedDataSource;
 import dev.baton.spring.jdbc.RequiredTable;
 import dev.baton.spring.transaction.CallKind;
@@ -17,9 +22,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +62,7 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
 
     @FunctionalInterface
     private interface Insert {
-        void run(Connection connection, String path, String trace) throws SQLException;
+        boolean run(Connection connection, String path, String trace) throws SQLException;
     }
 
     TransactionalOutbox(ListableBeanFactory beans, BatonOutboxProperties properties) {
@@ -88,26 +95,50 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
             }
         };
         Duration interval = properties.pollInterval();
+        InstantSource clock = clock();
         JdbcOutbox outbox = checked(
                 "baton.outbox.poll-interval",
                 interval,
                 () -> JdbcOutbox.on(queues.client(), initialized)
                         .withTable(table())
                         .withMark(mark())
+                        .withClock(clock)
                         .withQueueObserver((path, queue) -> queues.track(path))
                         .withPollInterval(interval));
         outbox.expectRelay();
         return new Parts(queues, source, outbox, schema);
     }
 
-    /** A test's server has a mark of its own, because a cached context with an embedded server can run beside it. */
+    private InstantSource clock() {
+        String name = properties.clock();
+        if (name == null || name.isEmpty()) {
+            return InstantSource.system();
+        }
+        if (beans.containsBean(name) && beans.getBean(name) instanceof InstantSource found) {
+            return found;
+        }
+        List<String> names = List.of(beans.getBeanNamesForType(InstantSource.class));
+        throw new BatonConfigurationException(
+                "baton.outbox.clock",
+                name,
+                "there is no Clock bean with that name",
+                names.isEmpty() ? "Declare one, or remove the property." : "Name one of the beans " + names + ".");
+    }
+
+    /** Each test server has a mark of its own, because cached contexts with other servers and clocks run beside it. */
     private String mark() {
         if (!properties.markEmbeddedRows()) {
             return "";
         }
-        return beans.containsBean(EMBEDDED_SERVER_BEAN)
-                ? "embedded"
-                : beans.containsBean(TEST_SERVER_BEAN) ? "test" : "";
+        if (beans.containsBean(EMBEDDED_SERVER_BEAN)) {
+            return "embedded";
+        }
+        if (!beans.containsBean(TEST_SERVER_BEAN)) {
+            return "";
+        }
+        String servers =
+                beans.getBean(TEST_SERVER_BEAN, BatonConnectionDetails.class).getConnectString();
+        return "test-" + Integer.toHexString(servers.hashCode());
     }
 
     private DataSource dataSource() {
@@ -146,22 +177,70 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
                 && PendingPuts.defer(() -> put(queue, item, delay))) {
             return;
         }
-        add(own, queue, (connection, path, trace) -> parts.get().outbox().put(connection, path, item, delay, trace));
+        add(own, queue, "", (connection, path, trace) -> {
+            outbox().put(connection, path, item, delay, trace);
+            return true;
+        });
     }
 
     @Override
     public void schedule(String queue, String key, byte[] item, Instant time) {
-        add(
+        add(transactionForTask(queue), queue, key, (connection, path, trace) -> {
+            outbox().schedule(connection, path, key, item, time, trace);
+            return true;
+        });
+    }
+
+    @Override
+    public boolean scheduleIfAbsent(String queue, String key, byte[] item, Instant time) {
+        return add(
                 transactionForTask(queue),
                 queue,
-                (connection, path, trace) -> parts.get().outbox().schedule(connection, path, key, item, time, trace));
+                key,
+                (connection, path, trace) -> outbox().scheduleIfAbsent(connection, path, key, item, time, trace));
+    }
+
+    @Override
+    public boolean runNow(String queue, String key) {
+        TrackedTransaction own = transactionForTask(queue);
+        boolean found = write(own, connection -> outbox().runNow(connection, WorkQueues.pathOf(queue), key));
+        wakeUpAfter(own);
+        return found;
     }
 
     @Override
     public boolean cancel(String queue, String key) {
         return write(
-                transactionForTask(queue),
-                connection -> parts.get().outbox().cancel(connection, WorkQueues.pathOf(queue), key));
+                transactionForTask(queue), connection -> outbox().cancel(connection, WorkQueues.pathOf(queue), key));
+    }
+
+    @Override
+    public Optional<WaitingTask<byte[]>> findTask(String queue, String key) {
+        return read(connection -> outbox().findTask(connection, WorkQueues.pathOf(queue), key));
+    }
+
+    @Override
+    public TaskPage<byte[]> listTasks(String queue, TaskQuery query) {
+        return read(connection -> outbox().listTasks(connection, WorkQueues.pathOf(queue), query));
+    }
+
+    @Override
+    public SortedMap<String, Long> countTasks() {
+        return read(connection -> outbox().countTasks(connection));
+    }
+
+    @Override
+    public void deliverDue(Duration timeout, List<WorkQueueConsumer> consumers) {
+        OutboxRelay running = relay;
+        if (running == null) {
+            throw new IllegalStateException("cannot deliver what is due, because the outbox's relay is not running."
+                    + " Call deliverDue after the application has started, and not with baton.enabled=false.");
+        }
+        running.deliverDue(timeout, consumers.toArray(WorkQueueConsumer[]::new));
+    }
+
+    private JdbcOutbox outbox() {
+        return parts.get().outbox();
     }
 
     private @Nullable TrackedTransaction transactionForTask(String queue) {
@@ -188,15 +267,18 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
     }
 
     /** Writes a row with the current trace context, and wakes the relay once the row has been committed. */
-    private void add(@Nullable TrackedTransaction own, String queue, Insert insert) {
-        parts.get()
+    private boolean add(@Nullable TrackedTransaction own, String queue, String key, Insert insert) {
+        boolean added = parts.get()
                 .queues()
                 .observePut(
                         queue,
-                        trace -> write(own, connection -> {
-                            insert.run(connection, WorkQueues.pathOf(queue), trace);
-                            return true;
-                        }));
+                        key,
+                        trace -> write(own, connection -> insert.run(connection, WorkQueues.pathOf(queue), trace)));
+        wakeUpAfter(own);
+        return added;
+    }
+
+    private void wakeUpAfter(@Nullable TrackedTransaction own) {
         if (own != null && own.state() != TransactionState.ENDED) {
             own.runAfterCommit(this::wakeUp);
         } else {
@@ -206,9 +288,6 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
 
     /** Runs statements in the given transaction, or commits them immediately if there is none or it has ended. */
     private boolean write(@Nullable TrackedTransaction own, ConnectionCallback<Boolean> statements) {
-        if (starting) {
-            parts.get().schema().initializeAtStartup(beans);
-        }
         boolean inTransaction = own != null && own.state() != TransactionState.ENDED;
         // A read-only transaction that has ended leaves its connection bound, and still read-only.
         boolean readOnly = own != null && !inTransaction && own.isReadOnly();
@@ -226,6 +305,24 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
             }
             return result;
         };
+        return execute(work);
+    }
+
+    /** Runs queries in this thread's transaction on the outbox's database, or else on a connection of their own. */
+    private <T> T read(ConnectionCallback<T> queries) {
+        return execute(connection -> {
+            T result = queries.doInConnection(connection);
+            if (TransactionState.current() == TransactionState.NONE) {
+                RequiredTable.commitIfManual(connection);
+            }
+            return result;
+        });
+    }
+
+    private <T> T execute(ConnectionCallback<T> work) {
+        if (starting) {
+            parts.get().schema().initializeAtStartup(beans);
+        }
         return Objects.requireNonNull(new JdbcTemplate(parts.get().source()).execute(work));
     }
 
@@ -258,7 +355,7 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
     @Override
     public void start() {
         if (hasClient()) {
-            relay = parts.get().outbox().startRelay();
+            relay = outbox().startRelay();
         }
     }
 

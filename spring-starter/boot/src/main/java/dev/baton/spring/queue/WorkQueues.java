@@ -81,6 +81,13 @@ final class WorkQueues {
         return ROOT + queue;
     }
 
+    /** Returns the name for which {@link #pathOf} returns a path. */
+    static String nameOf(String path) {
+        return path.startsWith(ROOT) && RESERVED_SUFFIXES.stream().noneMatch(path::endsWith)
+                ? path.substring(ROOT.length())
+                : path;
+    }
+
     /** Returns whether a path is among those at which the work queue at another path keeps its own znodes. */
     static boolean isReservedBy(String owner, String path) {
         return RESERVED_SUFFIXES.stream().anyMatch(suffix -> (path + "/").startsWith(owner + suffix + "/"));
@@ -149,7 +156,7 @@ final class WorkQueues {
     /** Adds a serialized item, and returns its id. */
     String put(String queue, byte[] item, Duration delay) {
         WorkQueue<byte[]> target = raw(queue);
-        return observePut(queue, trace -> {
+        return observePut(queue, "", trace -> {
             traceOfPut.set(trace);
             try {
                 return target.put(item, delay);
@@ -159,13 +166,17 @@ final class WorkQueues {
         });
     }
 
-    /** Runs a put in its observation, and passes it the trace context to store with the item. */
-    <T> T observePut(String queue, Function<String, T> put) {
+    /**
+     * Runs a put in its observation, and passes it the trace context to store with the item.
+     *
+     * @param taskKey empty if there is none
+     */
+    <T> T observePut(String queue, String taskKey, Function<String, T> put) {
         Map<String, String> headers = new LinkedHashMap<>();
         SenderContext<Map<String, String>> context =
                 new SenderContext<>((carrier, key, value) -> headers.put(key, value), Kind.PRODUCER);
         context.setCarrier(headers);
-        return observation("put", queue, context).observe(() -> put.apply(format(headers)));
+        return observation("put", queue, taskKey, context).observe(() -> put.apply(format(headers)));
     }
 
     /** Returns the observation for one call of a listener, which continues the trace of the item's put. */
@@ -179,16 +190,18 @@ final class WorkQueues {
         });
         ReceiverContext<Map<String, String>> context = new ReceiverContext<>(Map::get, Kind.CONSUMER);
         context.setCarrier(headers);
-        return observation("process", queue, context)
+        return observation("process", queue, item.key().orElse(""), context)
                 .highCardinalityKeyValue("item", item.id())
                 .highCardinalityKeyValue("attempt", Integer.toString(item.attempt()));
     }
 
-    private Observation observation(String operation, String queue, Observation.Context context) {
+    private Observation observation(String operation, String queue, String taskKey, Observation.Context context) {
         String path = known.containsKey(pathOf(queue)) ? pathOf(queue) : "other";
-        return Observation.createNotStarted("baton.queue." + operation, () -> context, observations.get())
+        Observation observation = Observation.createNotStarted(
+                        "baton.queue." + operation, () -> context, observations.get())
                 .contextualName(operation + " " + path)
                 .lowCardinalityKeyValue("queue", path);
+        return taskKey.isEmpty() ? observation : observation.highCardinalityKeyValue("key", taskKey);
     }
 
     /**

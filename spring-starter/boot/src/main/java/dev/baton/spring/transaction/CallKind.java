@@ -52,7 +52,7 @@ public enum CallKind {
     /** The same with the outbox. A read-only transaction cannot write the row, and has nothing to be atomic with. */
     OUTBOX_PUT(RUN, DEFER, RUN),
 
-    /** {@code schedule} or {@code cancel}. It cannot be deferred like a put, because it has a result or may have to wait. */
+    /** A change of a task, such as {@code schedule}. It cannot be deferred like a put, because it has a result or may have to wait. */
     SCHEDULE(RUN, REFUSE, RUN),
 
     /** Any use of the outbox, if the innermost transaction is not on its database. */
@@ -140,7 +140,7 @@ public enum CallKind {
                         + " baton.outbox.enabled=true, so that putAfterCommit stores it in the transaction. Set it to false"
                         + " to accept that loss, if the items are unimportant or the outbox cannot use your database.";
             case SCHEDULE ->
-                "cannot be scheduled or cancelled in a read-only transaction. Make the transaction read-write, or make"
+                "cannot be scheduled, run or cancelled in a read-only transaction. Make the transaction read-write, or make"
                         + " the call outside it.";
             case OUTBOX_ELSEWHERE ->
                 "cannot commit together with this transaction, which is not on the outbox's database. Use the"

@@ -1,0 +1,18 @@
+package dev.baton.bindings.jdbc;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** An SQL expression with its parameters. */
+record Expression(String sql, List<Object> parameters) {
+    static Expression of(String sql, Object... parameters) {
+        return new Expression(sql, List.of(parameters));
+    }
+
+    /** Combines two conditions, neither of which may have an OR outside parentheses. */
+    Expression and(Expression other) {
+        return new Expression(
+                sql + " AND " + other.sql,
+                Stream.concat(parameters.stream(), other.parameters.stream()).toList());
+    }
+}
