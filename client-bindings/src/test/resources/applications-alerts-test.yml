@@ -58,6 +58,26 @@ tests:
       - {expr: *firing, eval_time: 10m, exp_samples: []}
       - {expr: *firing, eval_time: 13m, exp_samples: [{labels: '{alertname="QueueNotConsumed"}', value: 1}]}
       - {expr: *firing, eval_time: 17m, exp_samples: []}
+  - name: a queue is paused, and has no consumer after it is resumed
+    interval: 1m
+    input_series:
+      - {series: 'baton_queue_oldest_age_seconds{job="shop",instance="1",queue="mails"}', values: 0+60x25}
+      - {series: 'baton_queue_claimed{job="shop",instance="1",queue="mails"}', values: 0x25}
+      - {series: 'baton_queue_paused{job="shop",instance="1",queue="mails"}', values: 1x19 0x5}
+      - {series: 'baton_queue_paused{job="shop",instance="2",queue="mails"}', values: NaN+0x25}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 18m, exp_samples: []}
+      - {expr: *firing, eval_time: 23m, exp_samples: [{labels: '{alertname="QueueNotConsumed"}', value: 1}]}
+  - name: items fail during an outage, and those of another queue always succeed at their next attempt
+    interval: 1m
+    input_series:
+      - {series: 'baton_queue_failing_age_seconds{job="shop",instance="1",queue="mails"}', values: 0+60x10 0x5}
+      - {series: 'baton_queue_failing_age_seconds{job="shop",instance="2",queue="mails"}', values: NaN+0x16}
+      - {series: 'baton_queue_failing_age_seconds{job="shop",instance="1",queue="busy"}', values: 1x16}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m, exp_samples: []}
+      - {expr: *firing, eval_time: 7m, exp_samples: [{labels: '{alertname="QueueItemsFailing"}', value: 1}]}
+      - {expr: *firing, eval_time: 13m, exp_samples: []}
   - name: a row waits in the outbox, and one instance cannot read the table
     interval: 1m
     input_series:

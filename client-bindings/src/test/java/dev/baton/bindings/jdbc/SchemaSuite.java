@@ -46,9 +46,10 @@ abstract class SchemaSuite {
     static final String FIRST = "47ee8a3e1";
     static final String SECOND = "1fd94510a";
     static final String UPGRADE = "outbox-*-1-to-2.sql";
+    static final String UPGRADE_TO_3 = "outbox-*-2-to-3.sql";
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** A table of the tests with a step that only adds, which none of the product's tables has. */
+    /** A table of the tests with a step that only adds, and can be made to fail. */
     static final Schema NOTES =
             new Schema(Table.of("notes"), List.of(""), List.of(new Schema.Step(1, "", "author", true)));
 
@@ -111,7 +112,7 @@ abstract class SchemaSuite {
         database.load(FIRST, "baton_outbox");
     }
 
-    private void loadVersion2() throws Exception {
+    void loadVersion2() throws Exception {
         database.execute(database.script("/released/" + SECOND + "/outbox-*.sql"));
         database.load(SECOND, "baton_outbox");
         database.load(SECOND, "baton_outbox_tasks");
@@ -201,6 +202,7 @@ abstract class SchemaSuite {
         assertThat(database.rows("SELECT task_key, payload, due_at FROM baton_outbox_tasks"))
                 .containsAll(tasks)
                 .hasSize(tasks.size() + 5);
+        database.execute(database.script(UPGRADE_TO_3));
         assertTablesEqualFreshOnes();
     }
 
@@ -212,7 +214,7 @@ abstract class SchemaSuite {
 
         assertThatExceptionOfType(OutdatedTableException.class)
                 .isThrownBy(outbox::createTables)
-                .withMessageContainingAll("baton_outbox has version 1", "Stop the instances", script);
+                .withMessageContainingAll("baton_outbox has version 1", "Stop the instances", script, "2-to-3");
         assertThatIllegalStateException().isThrownBy(outbox::startRelay).withMessageContaining(script);
 
         assertThat(database.rows("SELECT * FROM baton_outbox ORDER BY id")).isEqualTo(rows);
@@ -231,6 +233,7 @@ abstract class SchemaSuite {
             loadVersion1();
             database.execute("UPDATE baton_outbox SET created_at = " + (System.currentTimeMillis() - 3_600_000));
             database.execute(database.script(UPGRADE));
+            database.execute(database.script(UPGRADE_TO_3));
             awaitNothingDue("/");
         }
         assertThat(drain(client)).containsExactlyInAnyOrder("plain", "traced " + TRACE, "in a minute");
@@ -241,6 +244,10 @@ abstract class SchemaSuite {
         loadVersion2();
         outbox.createTables();
         try (Connection connection = database.connect()) {
+            assertThat(outbox.listTasks(connection, QUEUE, TaskQuery.byKeyPrefix("Zoë")).tasks())
+                    .extracting(WaitingTask::key)
+                    .containsExactly("Zoë 注文 😀");
+            assertThat(outbox.findTask(connection, QUEUE, "order-42")).isPresent();
             assertThat(outbox.cancel(connection, QUEUE, "Zoë 注文 😀")).isTrue();
             JdbcOutbox.on(shop, source)
                     .schedule(connection, QUEUE, "order-42", "replaced".getBytes(UTF_8), Instant.MAX);
@@ -261,8 +268,44 @@ abstract class SchemaSuite {
     }
 
     @Test
+    void version2IsRefusedWithTheNameOfTheScriptUntilInstancesUpgradeItTogether() throws Exception {
+        loadVersion2();
+        assertThatIllegalStateException()
+                .isThrownBy(outbox::startRelay)
+                .withMessageContainingAll("has version 2", "Run " + UPGRADE_TO_3.replace("*", database.dialect()));
+
+        together(outbox::createTables);
+
+        assertThat(relay(shop)).contains("shop");
+        assertTablesEqualFreshOnes();
+    }
+
+    @Test
+    void theUpgradeToVersion3IsFinishedWhereverItWasInterrupted() throws Exception {
+        List<String> upgrade = database.script(UPGRADE_TO_3);
+        for (int done = 0; done <= upgrade.size(); done++) {
+            dropTables();
+            loadVersion2();
+            database.execute(upgrade.subList(0, done));
+            outbox.createTables();
+            assertTablesEqualFreshOnes();
+        }
+    }
+
+    @Test
+    void theRowsThatVersion2WritesIntoUpgradedTablesArrive() throws Exception {
+        outbox.createTables();
+        database.load(SECOND, "baton_outbox");
+        database.load(SECOND, "baton_outbox_tasks");
+        database.execute("UPDATE baton_outbox_tasks SET due_at = 1");
+
+        assertThat(relay(shop)).containsExactlyInAnyOrder("shop", "shop in a day", "shop task");
+    }
+
+    @Test
     void theColumnsOfALaterReleaseAreKept() throws Exception {
         loadVersion2();
+        database.execute(database.script(UPGRADE_TO_3));
         database.execute("ALTER TABLE baton_outbox ADD later INT", "ALTER TABLE baton_outbox_tasks ADD later INT");
         List<String> later = database.describe("baton_outbox", "baton_outbox_tasks");
 

@@ -21,6 +21,19 @@ class ItemCodecTest {
     }
 
     @Test
+    void theKeyAndTheTraceContextDoNotDisturbEachOther() throws IOException {
+        String key = "注文 \n".repeat(125);
+        for (String trace : List.of("", "traceparent=00-17", "t".repeat(512))) {
+            ItemCodec.Content content = ItemCodec.decode(ItemCodec.encode(new byte[] {0, 2}, trace, key));
+            assertThat(content.values()).containsExactly(new byte[] {0, 2});
+            assertThat(content.traceContext()).isEqualTo(trace);
+            assertThat(content.key()).contains(key);
+        }
+        assertThat(ItemCodec.keyOf(ItemCodec.encode(new byte[0], "t".repeat(513), "key"))).contains("key");
+        assertThat(ItemCodec.keyOf(ItemCodec.encode(new byte[0], "a\0forged", ""))).isEmpty();
+    }
+
+    @Test
     void truncatedItemsAreRejected() {
         byte[] good = ItemCodec.encode(new byte[] {1, 2, 3}, "", "");
         for (int length = 0; length < good.length - 1; length++) {

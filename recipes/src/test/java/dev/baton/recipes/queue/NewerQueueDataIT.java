@@ -76,7 +76,7 @@ class NewerQueueDataIT extends RecipeSuite {
         long due = Instant.now().plus(Duration.ofDays(1)).toEpochMilli();
         String backoff = pathOfNote(queue.put("item"), due, List.of("key=7"));
         client.create(backoff, bytes("new data"), CreateOptions.DEFAULT.withParents());
-        client.create(path + "-state/paused", new byte[0]);
+        client.create(path + "-state/later", new byte[0]);
 
         assertThat(queue.poll()).isEmpty();
         assertThat(queue.status().delayed()).isOne();

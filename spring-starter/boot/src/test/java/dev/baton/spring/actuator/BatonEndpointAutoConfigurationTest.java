@@ -6,6 +6,7 @@ import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
+import dev.baton.spring.queue.QueueTemplate;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.scheduler.JobInspector;
@@ -188,11 +189,11 @@ class BatonEndpointAutoConfigurationTest {
 
     @ParameterizedTest
     @CsvSource({
-        "unrelated=true, 1",
+        "unrelated=true, 0",
         "management.endpoint.baton.access=UNRESTRICTED, 2",
-        "management.endpoints.access.default=UNRESTRICTED management.endpoints.access.max-permitted=READ_ONLY, 1"
+        "management.endpoints.access.default=UNRESTRICTED management.endpoints.access.max-permitted=READ_ONLY, 0"
     })
-    void onlyReadsUnlessAccessIsUnrestricted(String properties, int operations) {
+    void onlyReadsUnlessAccessIsUnrestricted(String properties, int writes) {
         runner.withPropertyValues(properties.split(" ")).run(context -> {
             WebEndpointDiscoverer discoverer = new WebEndpointDiscoverer(
                     context,
@@ -206,8 +207,9 @@ class BatonEndpointAutoConfigurationTest {
             assertThat(discoverer.getEndpoints())
                     .singleElement()
                     .satisfies(endpoint -> assertThat(endpoint.getOperations())
-                            .hasSize(operations)
-                            .anyMatch(operation -> operation.getType() == OperationType.READ));
+                            .anyMatch(operation -> operation.getType() == OperationType.READ)
+                            .filteredOn(operation -> operation.getType() != OperationType.READ)
+                            .hasSize(writes));
         });
     }
 
@@ -227,7 +229,7 @@ class BatonEndpointAutoConfigurationTest {
             DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
             beans.registerSingleton("jobs", (RecipeSource) () ->
                     IntStream.range(0, 30).mapToObj(i -> JobInspector.on(client).job("/jobs/job-" + i)));
-            BatonEndpoint endpoint = new BatonEndpoint(Map.of(), beans.getBeanProvider(RecipeSource.class), null);
+            BatonEndpoint endpoint = new BatonEndpoint(Map.of(), beans.getBeanProvider(RecipeSource.class), beans.getBeanProvider(QueueTemplate.class), null);
 
             assertThat(assertTimeout(Duration.ofSeconds(10), endpoint::state).get("jobs"))
                     .asString()
@@ -255,8 +257,8 @@ class BatonEndpointAutoConfigurationTest {
 
     @Test
     void backsOffForTheUsersEndpoint() {
-        BatonEndpoint own =
-                new BatonEndpoint(Map.of(), new DefaultListableBeanFactory().getBeanProvider(RecipeSource.class), null);
+        DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+        BatonEndpoint own = new BatonEndpoint(Map.of(), beans.getBeanProvider(RecipeSource.class), beans.getBeanProvider(QueueTemplate.class), null);
         runner.withBean("own", BatonEndpoint.class, () -> own)
                 .run(context -> assertThat(context).getBean(BatonEndpoint.class).isSameAs(own));
     }

@@ -1,5 +1,6 @@
 package dev.baton.spring.queue;
 
+import java.time.Clock;
 import dev.baton.spring.annotation.QueueListener;
 import java.sql.Timestamp;
 import java.time.Duration;
@@ -16,11 +17,13 @@ import org.springframework.transaction.annotation.Transactional;
 public class DocumentedTasks {
     private final JdbcClient database;
     private final QueueTemplate queues;
+    private final Clock clock;
     private final List<String> reports = new CopyOnWriteArrayList<>();
 
     record Customer(String cron, String zone, Timestamp nextReport) {}
 
-    DocumentedTasks(JdbcClient database, QueueTemplate queues) {
+    DocumentedTasks(JdbcClient database, QueueTemplate queues, Clock clock) {
+        this.clock = clock;
         this.database = database;
         this.queues = queues;
     }
@@ -28,7 +31,7 @@ public class DocumentedTasks {
     // tag::orders[]
     @Transactional
     public void awaitPayment(String id, Duration period) { // call it again to move the deadline
-        Instant deadline = Instant.now().plus(period);
+        Instant deadline = clock.instant().plus(period);
         database.sql("update purchases set deadline = ? where id = ?")
                 .params(Timestamp.from(deadline), id)
                 .update();
@@ -55,7 +58,7 @@ public class DocumentedTasks {
         if (deadline == null) {
             return; // paid too late for the cancellation, or already closed
         }
-        if (deadline.isAfter(Instant.now())) { // moved too late, or this instance's clock is behind
+        if (deadline.isAfter(clock.instant())) { // moved too late, or this instance's clock is behind
             queues.schedule("unpaid-orders", "order-" + id, id, deadline);
             return;
         }
@@ -78,7 +81,7 @@ public class DocumentedTasks {
             return; // deleted, which ends the chain
         }
         Instant next = customer.nextReport().toInstant();
-        if (!next.isAfter(Instant.now())) { // otherwise, this is a duplicate, or the schedule has changed
+        if (!next.isAfter(clock.instant())) { // otherwise, this is a duplicate, or the schedule has changed
             createReport(id);
             next = nextTime(customer.cron(), customer.zone());
             database.sql("update customers set next_report = ? where id = ?")
@@ -89,9 +92,9 @@ public class DocumentedTasks {
     }
     // end::customers[]
 
-    private static Instant nextTime(String cron, String zone) {
+    private Instant nextTime(String cron, String zone) {
         return Objects.requireNonNull(
-                        CronExpression.parse(cron).next(Instant.now().atZone(ZoneId.of(zone))))
+                        CronExpression.parse(cron).next(clock.instant().atZone(ZoneId.of(zone))))
                 .toInstant();
     }
 

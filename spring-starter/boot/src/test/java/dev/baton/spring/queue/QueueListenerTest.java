@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.util.HashMap;
+import java.time.Instant;
+import dev.baton.recipes.queue.RetryingItem;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import dev.baton.client.BatonClient;
@@ -182,7 +185,7 @@ class QueueListenerTest {
                                                 .value()
                                         == 1);
                     }
-                    assertThat(new BatonEndpoint(Map.of(), context.getBeanProvider(RecipeSource.class), null)
+                    assertThat(new BatonEndpoint(Map.of(), context.getBeanProvider(RecipeSource.class), context.getBeanProvider(QueueTemplate.class), null)
                                     .state()
                                     .get("consumers")
                                     .toString())
@@ -593,6 +596,36 @@ class QueueListenerTest {
                     await().atMost(LIMIT).until(() -> !calls.isEmpty());
                     assertThat(calls).containsExactly("baton.queue.process 00-17");
                 });
+    }
+
+    static class Closed {
+        @QueueListener("${queue}")
+        void receive(String text) {
+            throw new IllegalStateException("the post office is closed");
+        }
+    }
+
+    @Test
+    void byDefaultAnItemOutlastsAnOutageOfThreeHours() {
+        runner.withBean(Closed.class).run(context -> {
+            QueueTemplate queues = context.getBean(QueueTemplate.class);
+            queues.put(queue, "item");
+            WorkQueue<byte[]> items = queues.queue(queue);
+            Map<Integer, Duration> backoffs = new HashMap<>();
+            await().atMost(LIMIT).pollInterval(Duration.ofMillis(5)).until(() -> {
+                for (RetryingItem<byte[]> item : items.retryingItems()) {
+                    if (item.nextAttempt().isPresent()) {
+                        backoffs.putIfAbsent(item.attempts(), Duration.between(Instant.now(), item.nextAttempt().get()));
+                        items.retryNow();
+                    }
+                }
+                return !items.deadLetters().isEmpty();
+            });
+
+            assertThat(backoffs.values().stream().reduce(Duration.ZERO, Duration::plus))
+                    .isBetween(Duration.ofHours(3), Duration.ofHours(4));
+            queues.deliverDue(LIMIT); // a dead letter is finished
+        });
     }
 
     static class NoPayload {

@@ -4,6 +4,8 @@ import static dev.baton.spring.queue.OutboxSuite.awaitFast;
 import static dev.baton.spring.queue.OutboxSuite.queues;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.testing.EmbeddedBaton;
+import dev.baton.spring.autoconfigure.BatonConnectionDetails;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -95,6 +97,17 @@ class SharedDatabaseTest {
         deployment.startRelay().close();
         assertThat(ofTest.queue("mails").size()).isEqualTo(2);
         assertThat(chroots()).containsExactly("embedded:/");
+    }
+
+    /** Spring keeps the context of a class with the scope RUN running, and its clock is the real one. */
+    @Test
+    void theCachedContextOfAnotherTestServerTakesNoTasks(@Autowired QueueTemplate ofTest) {
+        ofTest.schedule("mails", "later", "test", Instant.MAX);
+        try (EmbeddedBaton other = EmbeddedBaton.start()) {
+            laptop.withPropertyValues("baton.embedded.enabled=false")
+                    .withBean("batonTestConnectionDetails", BatonConnectionDetails.class, () -> other::connectString)
+                    .run(context -> assertThat(queues(context).runNow("mails", "later")).isFalse());
+        }
     }
 
     @Test

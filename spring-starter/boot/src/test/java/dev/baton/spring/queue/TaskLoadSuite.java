@@ -3,6 +3,8 @@ package dev.baton.spring.queue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.bindings.jdbc.TaskPage;
+import dev.baton.bindings.jdbc.TaskQuery;
 import dev.baton.bindings.jdbc.JdbcOutbox;
 import dev.baton.bindings.jdbc.OutboxRelay;
 import dev.baton.client.BatonClient;
@@ -38,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Adds the tests of tasks under random faults and at large sizes, for the databases that run in production. */
-abstract class TaskLoadSuite extends TaskSuite {
+abstract class TaskLoadSuite extends TaskSupportSuite {
     private static final Duration LATENESS_MAX = Duration.ofSeconds(2);
 
     /** When each item was first handled. */
@@ -235,6 +237,26 @@ abstract class TaskLoadSuite extends TaskSuite {
         long read = rowsRead() - before;
         System.out.println(read + " rows were read in 20 polls");
         assertThat(read).isLessThan(20_000); // PostgreSQL may still be reporting the calls above
+
+        outbox.schedule(connection, queue + "-small", "order-1", new byte[0], NEXT_MONTH);
+        before = rowsRead();
+        for (int i = 0; i < 20; i++) { // a driver and a database change their plans for a statement that is repeated
+            assertThat(instance.findTask(connection, queue, "order-" + i)).isEmpty(); // fill() has other ids
+            for (String prefix : List.of("", "order-", "order-5", "order-77777" + i % 10, "none")) {
+                TaskQuery query = TaskQuery.byKeyPrefix(prefix).withLimit(10);
+                for (String path : List.of(queue, queue + "-small")) {
+                    TaskPage<byte[]> page = instance.listTasks(connection, path, query);
+                    if (page.next().isPresent()) {
+                        instance.listTasks(connection, path, query.after(page.next().get()));
+                    }
+                }
+            }
+        }
+        connection.close(); // PostgreSQL reports the rows of a session when it ends
+        long earlier = before;
+        read = awaitFast().until(() -> rowsRead() - earlier, rows -> rows > 1_000);
+        System.out.println(read + " rows were read for 20 lookups and 260 pages");
+        assertThat(read).isLessThan(50_000);
     }
 
     private long rowsRead() {
@@ -352,7 +374,7 @@ abstract class TaskLoadSuite extends TaskSuite {
                 : "substr(unhex(sha2(n, 256)), 1, 16)";
         for (int from = 0; from < tasks; from += 10_000) {
             database.update(
-                    "insert into baton_outbox_tasks select " + id + ", '/', ?, concat('order-', n), ?, '', ? + n * 1000"
+                    "insert into baton_outbox_tasks (id, chroot, queue_path, task_key, payload, trace_context, due_at) select " + id + ", '/', ?, concat('order-', n), ?, '', ? + n * 1000"
                             + " from (select " + from + " + a.d + 10 * b.d + 100 * c.d + 1000 * e.d as n"
                             + " from digits a, digits b, digits c, digits e) numbers",
                     path,

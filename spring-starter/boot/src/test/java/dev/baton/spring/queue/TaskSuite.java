@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.baton.testing.TestClock;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.baton.bindings.jdbc.JdbcOutbox;
 import dev.baton.bindings.jdbc.OutboxRelay;
@@ -366,30 +367,31 @@ abstract class TaskSuite extends OutboxSuite {
         application(client, source)
                 .withUserConfiguration(Transactional.class)
                 .withBean(JdbcClient.class, () -> JdbcClient.create(source))
+                .withBean("clock", TestClock.class, TestClock::new)
+                .withPropertyValues("baton.outbox.clock=clock")
                 .withBean(DocumentedTasks.class)
                 .run(context -> {
                     DocumentedTasks shop = context.getBean(DocumentedTasks.class);
                     shop.awaitPayment("paid", Duration.ofHours(1));
                     shop.awaitPayment("moved", Duration.ofHours(1));
-                    shop.awaitPayment("late", Duration.ofMillis(50));
+                    shop.awaitPayment("late", Duration.ofMinutes(15));
                     assertThat(shop.pay("paid")).isTrue();
                     // These stand for tasks that had already been moved.
                     shop.closeIfUnpaid("paid");
                     shop.closeIfUnpaid("moved");
                     queues(context).schedule("reports", "c", "c", PAST);
 
-                    awaitFast().until(() -> !shop.reports().isEmpty());
+                    context.getBean(TestClock.class).advance(Duration.ofMinutes(15));
+                    queues(context).deliverDue(Duration.ofSeconds(60));
                     shop.report("c");
                     assertThat(shop.reports()).containsExactly("c");
-                    awaitFast()
-                            .untilAsserted(() -> assertThat(database.queryForList(
-                                            "select state from purchases order by id", String.class))
-                                    .containsExactly("CLOSED", "UNPAID", "PAID"));
+                    assertThat(database.queryForList("select state from purchases order by id", String.class))
+                            .containsExactly("CLOSED", "UNPAID", "PAID");
                     assertThat(waitingKeys()).containsExactlyInAnyOrder("order-moved", "c");
                 });
     }
 
-    private void schedule(Connection connection, String key, String item, Instant time) throws SQLException {
+    void schedule(Connection connection, String key, String item, Instant time) throws SQLException {
         outbox.schedule(connection, queue, key, item.getBytes(UTF_8), time);
     }
 
@@ -397,7 +399,7 @@ abstract class TaskSuite extends OutboxSuite {
         return outbox.withQueueOptions(path -> WorkQueueOptions.DEFAULT.withMaxItems(maxItems));
     }
 
-    private Connection begin(int isolation) throws SQLException {
+    Connection begin(int isolation) throws SQLException {
         Connection connection = closeAfterTest(source.getConnection());
         connection.setTransactionIsolation(isolation);
         connection.setAutoCommit(false);
@@ -412,13 +414,13 @@ abstract class TaskSuite extends OutboxSuite {
     }
 
     /** Starts a call on its own thread, and checks that it does not return yet. */
-    private static <T> Future<T> startWaiting(Callable<T> call) {
+    static <T> Future<T> startWaiting(Callable<T> call) {
         Future<T> task = start(call);
         assertThatThrownBy(() -> task.get(150, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
         return task;
     }
 
-    private List<String> waitingKeys() {
+    List<String> waitingKeys() {
         return database.queryForList("select task_key from baton_outbox_tasks", String.class);
     }
 }

@@ -2,6 +2,10 @@ package dev.baton.spring.versions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.springframework.util.ClassUtils;
+import org.springframework.boot.actuate.endpoint.OperationType;
+import org.springframework.boot.actuate.endpoint.invoke.OperationParameter;
+import org.springframework.boot.actuate.endpoint.invoke.reflect.OperationMethod;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.FencedLease;
 import dev.baton.spring.TestServer;
@@ -84,6 +88,16 @@ class ApplicationTest {
             assertThat(healthOf(context.getBean("batonHealthContributor"))).startsWith("UP");
             assertThat(context.containsBean("batonLockRegistry")).isTrue();
         }
+    }
+
+    /** Each version of Spring Boot has its own rule for which annotations make a parameter optional. */
+    @Test
+    void aRequestForAQueueNeedsOnlyItsName() {
+        Method operation = ClassUtils.getMethod(BatonEndpoint.class, "operateOnQueue", (Class<?>[]) null);
+        assertThat(new OperationMethod(operation, OperationType.WRITE).getParameters())
+                .filteredOn(OperationParameter::isMandatory)
+                .extracting(OperationParameter::getName)
+                .containsExactly("kind", "action", "queue");
     }
 
     /** Reads the health reflectively, since its types are in different packages in Spring Boot 3. */

@@ -149,7 +149,7 @@ class RunningServerTest {
             assertThat(run(0, "queues /mailer").lines().skip(1))
                     .singleElement()
                     .asString()
-                    .matches("/mailer/mails +2 +1 +1 +\\d+ (s|min) +2 +[01] *");
+                    .matches("/mailer/mails +2 +1 +1 +\\d+ (s|min) +2 +[01] +- +no *");
             assertThat(run(0, "queues --dead /mailer/mails")).contains(ids.get(0), "one", "first line");
             run(ExitCode.USAGE, "queues --purge /mailer/mails");
             run(ExitCode.NO_ZNODE, "queues --purge --yes /mailer");
@@ -168,6 +168,54 @@ class RunningServerTest {
                 assertThat(err.toString()).contains("Insufficient permission : " + hidden);
                 client.setAcl(hidden, Acl.OPEN);
             }
+        }
+    }
+
+    @Test
+    void queuesSeesAQueueThroughAnOutage() throws InterruptedException {
+        Duration hour = Duration.ofHours(1);
+        var options = WorkQueueOptions.DEFAULT.withBackoff(hour, hour);
+        try (WorkQueue<String> queue = WorkQueue.on(client, "/post", DataCodec.utf8(), options)) {
+            for (String key : List.of("customer-4", "customer-42")) {
+                queue.relayAsync("letter", "", key).join();
+                queue.take(Duration.ofSeconds(60)).fail(new IllegalStateException("closed for " + key));
+            }
+
+            assertThat(run(0, "queues --retrying /post"))
+                    .contains("customer-4 ", "closed for customer-42", "1 more at the same place")
+                    .containsOnlyOnce("RunningServerTest.queuesSeesAQueueThroughAnOutage(");
+            assertThat(run(0, "queues --retrying /post --key customer-4 -o ndjson"))
+                    .hasLineCount(1)
+                    .contains("\"nextAttempt\":\"", "\"stackTrace\":\"", "\"instance\":\"");
+            run(ExitCode.NO_ZNODE, "queues --pause /pots");
+            run(ExitCode.USAGE, "queues --retry-now /post --key customer-4");
+            assertThat(run(0, "queues --pause /post")).contains("now paused");
+            assertThat(run(0, "queues /post -o ndjson")).contains("\"paused\":true", "\"failingSince\":\"");
+            assertThat(run(0, "queues --retry-now /post")).contains("2 items");
+            assertThat(err.toString()).contains("--resume");
+            assertThat(queue.poll()).isEmpty();
+
+            run(0, "queues --resume /post");
+            assertThat(queue.take(Duration.ofSeconds(60)).attempt()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void queuesRequeuesAndPurgesOnlyWhatItsFiltersSelect() throws InterruptedException {
+        var options = WorkQueueOptions.DEFAULT.withMaxAttempts(1);
+        try (WorkQueue<String> queue = WorkQueue.on(client, "/sorted", DataCodec.utf8(), options)) {
+            for (String key : List.of("c-4", "c-42", "c-43", "d-1")) {
+                queue.relayAsync("letter", "", key).join();
+                queue.take(Duration.ofSeconds(60)).fail(new IllegalStateException(key.endsWith("3") ? "bug" : "down"));
+            }
+            run(ExitCode.USAGE, "queues --purge --yes /sorted --error=");
+
+            assertThat(run(0, "queues --purge --yes /sorted --key c-4")).contains("Deleted 1");
+            assertThat(run(0, "queues --requeue --yes /sorted --key-prefix c- --error down"))
+                    .contains("Requeued 1");
+
+            assertThat(queue.poll().orElseThrow().key()).contains("c-42");
+            assertThat(run(0, "queues --dead /sorted")).contains("c-43", "d-1", "RunningServerTest.java:");
         }
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Checks the attempts and dead letters of a work queue against the committed history. Every attempt is counted, no item
  * is delivered more often than allowed or becomes a dead letter too early, and a client handles one item at a time whose
  * previous attempt crashed. A requeue leaves none of the dead letters that its caller could know of, even in a full
- * queue. When all faults are healed, every item that comes due is acknowledged or becomes a dead letter.
+ * queue. No item that was claimed during a pause is delivered before its end. When all faults are healed, every item that comes due is acknowledged or becomes a dead letter.
  */
 final class AttemptChecker implements RecipeChecker {
     /** One claim of an item. */
@@ -35,6 +35,9 @@ final class AttemptChecker implements RecipeChecker {
 
         /** Whether the previous attempt of the item crashed. */
         boolean retriesCrash;
+
+        /** The czxid of the pause during which the claim was committed, or 0. */
+        long pause;
 
         boolean failRequested;
         boolean failConfirmed;
@@ -62,6 +65,9 @@ final class AttemptChecker implements RecipeChecker {
     private final Map<Long, Claim> open = new LinkedHashMap<>();
     private Set<String> parked = Set.of();
     private final Set<Long> purged = new HashSet<>();
+
+    /** The calls of {@code retryNow} that may still end a backoff. */
+    private int earlyRetries;
 
     AttemptChecker(RecipeWorkloads recipeWorkloads, QueueChecker queueChecker, int maxAttempts) {
         this.recipeWorkloads = recipeWorkloads;
@@ -169,9 +175,19 @@ final class AttemptChecker implements RecipeChecker {
             items.put(node.name(), item);
         }
         Claim claim = new Claim(item, claimNode.czxid(), claimNode.ephemeralOwner());
+        claim.pause = pause();
+        if (claim.pause != 0) {
+            recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_CLAIMED_DURING_PAUSE);
+        }
         item.claims().add(claim);
         claims.put(claim.token, claim);
         open.put(claim.token, claim);
+    }
+
+    /** Returns the czxid of the current pause, or 0. */
+    long pause() {
+        Znode pause = find(root + "-state/paused");
+        return pause == null ? 0 : pause.czxid();
     }
 
     private void died(String name) {
@@ -217,6 +233,8 @@ final class AttemptChecker implements RecipeChecker {
                 earlier.stream().filter(c -> c.crashed || c.failRequested).count();
         String name = claim.item.name();
         ViolationError.unless(
+                claim.pause == 0 || claim.pause != pause(), "RECIPE", "%s was delivered during a pause", name);
+        ViolationError.unless(
                 attempt > certain && attempt <= possible + 1,
                 "RECIPE",
                 "%s was delivered as attempt %s after %s earlier attempts",
@@ -253,7 +271,16 @@ final class AttemptChecker implements RecipeChecker {
 
     void failRequested(long token, long retryNotBeforeMillis) {
         claim(token).failRequested = true;
-        claim(token).retryNotBeforeMillis = retryNotBeforeMillis;
+        claim(token).retryNotBeforeMillis = earlyRetries > 0 ? 0 : retryNotBeforeMillis;
+    }
+
+    void retryNowRequested() {
+        earlyRetries++;
+        claims.values().forEach(claim -> claim.retryNotBeforeMillis = 0);
+    }
+
+    void retryNowConfirmed() {
+        earlyRetries--;
     }
 
     void failConfirmed(long token) {

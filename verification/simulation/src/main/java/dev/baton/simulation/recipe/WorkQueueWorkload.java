@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds items to a work queue and processes them, each item by one participant at a time. Some attempts fail, and some
- * items kill the process that receives them. After all faults are healed, the client programs drain the queue: each
+ * items kill the process that receives them. An operator pauses the queue, and ends backoffs. After all faults are healed, the client programs drain the queue: each
  * item ends up acknowledged or as a dead letter, unless it is delayed beyond the end of the run.
  *
  * <p>In a run with an outage, most attempts fail and the limits are low, so that the dead letters and then the queue
@@ -109,10 +109,15 @@ final class WorkQueueWorkload extends RecipeProgram {
                 requeuedAfterHealing = true;
                 requeueAll(now);
             }
+            resumeIfPaused(now);
             drain(now);
             return;
         }
-        switch (random.nextInt(10)) {
+        if (random.oneIn(2)) {
+            resumeIfPaused(now);
+        }
+        switch (random.nextInt(11)) {
+            case 10 -> operate(now);
             case 8 -> putDelayed(now);
             case 9 -> track(now.deadLettersAsync(), letters -> tend(now, letters));
             case 0, 1 -> put(now);
@@ -128,6 +133,33 @@ final class WorkQueueWorkload extends RecipeProgram {
                     track(now.takeAsync(timeout()), this::claimed);
                 }
             }
+        }
+    }
+
+    private void operate(WorkQueue<byte[]> now) {
+        switch (random.nextInt(4)) {
+            case 0 -> {
+                attempts.retryNowRequested();
+                track(now.retryNowAsync(), count -> {
+                    attempts.retryNowConfirmed();
+                    if (count > 0) {
+                        recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_RETRIED_NOW);
+                    }
+                });
+            }
+            case 1 -> track(now.retryingItemsAsync());
+            default -> {
+                track(now.pauseAsync(), paused -> recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_PAUSED));
+                // Claims race with the pause only if they begin at about the same time.
+                soon(1, () -> track(now.pollAsync(), found -> found.ifPresent(this::claimed)));
+            }
+        }
+    }
+
+    /** Looks at the committed history, because a pause whose reply was lost can arrive at any time. */
+    private void resumeIfPaused(WorkQueue<byte[]> now) {
+        if (attempts.pause() != 0) {
+            track(now.resumeAsync());
         }
     }
 
@@ -347,6 +379,7 @@ final class WorkQueueWorkload extends RecipeProgram {
     /** Keeps adding items until the pending {@code takeAsync}, which has no timeout, completes. */
     private void feed(WorkQueue<byte[]> now) {
         if (waitsWithoutTimeout && !client().state().isFinal()) {
+            resumeIfPaused(now);
             put(now);
             soon(1, () -> feed(now));
         }
