@@ -10,6 +10,7 @@ import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.internal.node.ErrorText;
 import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.StackSummary;
 import dev.baton.recipes.internal.starter.TracedHandler;
 import dev.baton.recipes.lock.LockHandle;
 import java.time.Duration;
@@ -49,6 +50,7 @@ final class JobAttempt {
     private final Thread thread;
     private final JobLog log;
     private boolean exceptionLogged; // confined to the attempt's thread
+    private volatile String stackTrace = "";
 
     JobAttempt(RecipeContext context, JobLog log, JobSpec spec, JobRun run, LockHandle lock, JobTask task) {
         this.context = context;
@@ -126,6 +128,11 @@ final class JobAttempt {
         });
     }
 
+    /** Returns a summary of the exception that the task has thrown, or an empty string. */
+    String stackTrace() {
+        return stackTrace;
+    }
+
     boolean isCurrentThread() {
         return Thread.currentThread().equals(thread);
     }
@@ -168,6 +175,8 @@ final class JobAttempt {
             failure = e instanceof LockLostException lost
                     ? lost.getMessage()
                     : ErrorText.describe(e, JobJson.MESSAGE_CHARS_MAX);
+            // This includes a stopped task, whose exception shows where it was waiting when it timed out.
+            stackTrace = StackSummary.of(e, JobJson.STACK_TRACE_BYTES_MAX);
             // Log it now, because recording the outcome can take long or fail.
             if (!isStopped()) {
                 logOnce(e);

@@ -9,7 +9,6 @@ import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.node.MalformedValueException;
-import dev.baton.recipes.scheduler.JobState.Mode;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.util.List;
@@ -110,7 +109,7 @@ public sealed class JobControl permits ScheduledJob {
     /** Asynchronous version of {@link #pause}. */
     @CheckReturnValue
     public CompletableFuture<JobStatus> pauseAsync() {
-        return changeMode("pause", job -> job.withMode(Mode.PAUSED));
+        return changeMode("pause", job -> job.paused(System.currentTimeMillis()));
     }
 
     /**
@@ -131,7 +130,7 @@ public sealed class JobControl permits ScheduledJob {
     /** Asynchronous version of {@link #resume}. */
     @CheckReturnValue
     public CompletableFuture<JobStatus> resumeAsync() {
-        return changeMode("resume", job -> job.isPaused() ? job.resumed() : job);
+        return changeMode("resume", job -> job.resumed(System.currentTimeMillis()));
     }
 
     /**

@@ -14,13 +14,16 @@ import org.jspecify.annotations.Nullable;
 /** Reads and writes the state of a job as JSON. A write keeps the fields and constants that this version does not know. */
 final class JobJson {
     static final int MESSAGE_CHARS_MAX = 500;
+    static final int STACK_TRACE_BYTES_MAX = 1_500;
 
     // List each field that is written below. Otherwise its stored value is copied after the new one, and replaces it.
     private static final Set<String> STATE_FIELDS = Set.of(
-            "cursor mode runRequested cancelRequested retry schedule next waiting created unmet running lastSuccess history"
+            ("cursor mode runRequested cancelRequested retry schedule next waiting created unmet running lastSuccess"
+                            + " history pauseHistory")
                     .split(" "));
     private static final Set<String> RUN_FIELDS =
-            Set.of("due started ended outcome instance token manual attempt message".split(" "));
+            Set.of("due started ended outcome instance token manual attempt message stackTrace".split(" "));
+    private static final Set<String> PAUSE_FIELDS = Set.of("time", "paused");
 
     private JobJson() {}
 
@@ -49,8 +52,26 @@ final class JobJson {
                 write(out, run, removeMatch(run, storedRuns));
             }
             out.writeEndArray();
+            writePauseHistory(out, state.pauseHistory(), stored.get("pauseHistory"));
             stored.writeFieldsExcept(STATE_FIELDS, out);
         });
+    }
+
+    private static void writePauseHistory(JsonGenerator out, List<JobPauseEvent> events, JsonValue stored)
+            throws IOException {
+        List<JobPauseEvent> storedEvents = readPauseHistory(stored);
+        out.writeArrayFieldStart("pauseHistory");
+        for (JobPauseEvent event : events) {
+            out.writeStartObject();
+            out.writeNumberField("time", event.time().toEpochMilli());
+            out.writeBooleanField("paused", event.paused());
+            int index = storedEvents.indexOf(event);
+            if (index >= 0) {
+                stored.elements().get(index).writeFieldsExcept(PAUSE_FIELDS, out);
+            }
+            out.writeEndObject();
+        }
+        out.writeEndArray();
     }
 
     private static JsonValue stateOrNull(byte[] json) {
@@ -98,6 +119,9 @@ final class JobJson {
         out.writeBooleanField("manual", run.manual());
         out.writeNumberField("attempt", run.attempt());
         out.writeStringField("message", whole ? message : message.substring(0, MESSAGE_CHARS_MAX));
+        if (!run.stackTrace().isEmpty()) {
+            out.writeStringField("stackTrace", run.stackTrace());
+        }
         stored.writeFieldsExcept(RUN_FIELDS, out);
         out.writeEndObject();
     }
@@ -134,7 +158,18 @@ final class JobJson {
                 new JobState.Progress(
                         root.get("created").asLong(0),
                         readOptionalRun(root.get("lastSuccess")),
-                        root.get("unmet").asLong(0)));
+                        root.get("unmet").asLong(0)),
+                readPauseHistory(root.get("pauseHistory")));
+    }
+
+    private static List<JobPauseEvent> readPauseHistory(JsonValue array) throws IOException {
+        List<JobPauseEvent> events = new ArrayList<>();
+        for (JsonValue event : array.elements()) {
+            events.add(new JobPauseEvent(
+                    Instant.ofEpochMilli(event.get("time").asLong(0)),
+                    event.get("paused").asBoolean(false)));
+        }
+        return events;
     }
 
     private static @Nullable JobRun readOptionalRun(JsonValue run) throws IOException {
@@ -152,7 +187,8 @@ final class JobJson {
                 run.get("token").asLong(0),
                 run.get("message").asText(),
                 run.get("manual").asBoolean(false),
-                run.get("attempt").asInt(1));
+                run.get("attempt").asInt(1),
+                run.get("stackTrace").asText());
     }
 
     private static <E extends Enum<E>> E constantOf(JsonValue value, E missing, E unknown) throws IOException {

@@ -606,7 +606,7 @@ final class JobMachine {
     private JobRun newRun(long dueMillis, boolean manual, int attempt, long nowMillis) {
         Instant due = Instant.ofEpochMilli(dueMillis);
         Instant now = Instant.ofEpochMilli(nowMillis);
-        return new JobRun(due, now, Instant.EPOCH, JobOutcome.RUNNING, instance, token, "", manual, attempt);
+        return new JobRun(due, now, Instant.EPOCH, JobOutcome.RUNNING, instance, token, "", manual, attempt, "");
     }
 
     /**
@@ -725,7 +725,7 @@ final class JobMachine {
     }
 
     /** Reports that the task has finished. */
-    void ran(JobOutcome outcome, String message, long nowMillis) {
+    void ran(JobOutcome outcome, String message, String stackTrace, long nowMillis) {
         JobRun run = currentRun;
         if (phase != Phase.RUNNING || run == null) {
             return;
@@ -736,7 +736,7 @@ final class JobMachine {
             retryAfterFailure(); // the lock was lost during the run; its next holder records that
             return;
         }
-        ended = run.endedAt(nowMillis + offsetMillis, outcome, message);
+        ended = run.endedAt(nowMillis + offsetMillis, outcome, message).withStackTrace(stackTrace);
         read(Phase.REVIEWING);
     }
 

@@ -15,6 +15,8 @@ import java.time.Instant;
  * @param message why the attempt failed or was abandoned; otherwise empty
  * @param manual whether the run was requested with {@link JobControl#runNow()}
  * @param attempt the number of the attempt for this due time, starting at 1
+ * @param stackTrace where the task threw its exception, shortened to 1,500 bytes and with the root cause first. Empty if
+ *     it threw none, or if three later attempts have a stack trace
  */
 public record JobRun(
         Instant due,
@@ -25,14 +27,28 @@ public record JobRun(
         long fencingToken,
         String message,
         boolean manual,
-        int attempt) {
+        int attempt,
+        String stackTrace) {
     @InternalApi
     public JobRun {}
 
     /** Returns a copy that has ended at the given time. */
     JobRun endedAt(long millis, JobOutcome how, String why) {
         return new JobRun(
-                due, started, Instant.ofEpochMilli(millis), how, instance, fencingToken, why, manual, attempt);
+                due,
+                started,
+                Instant.ofEpochMilli(millis),
+                how,
+                instance,
+                fencingToken,
+                why,
+                manual,
+                attempt,
+                stackTrace);
+    }
+
+    JobRun withStackTrace(String trace) {
+        return new JobRun(due, started, ended, outcome, instance, fencingToken, message, manual, attempt, trace);
     }
 
     /** Returns whether both are attempts at the same run. */

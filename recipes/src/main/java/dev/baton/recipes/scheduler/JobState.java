@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param cursorMillis the last scheduled time that was handled; no time up to it starts another run
  * @param running the run in progress, or null
  * @param history the earlier runs, latest first
+ * @param pauseHistory when the job was paused and resumed, latest first
  */
 record JobState(
         long cursorMillis,
@@ -21,7 +22,8 @@ record JobState(
         List<JobRun> history,
         Control control,
         Plan plan,
-        Progress progress) {
+        Progress progress,
+        List<JobPauseEvent> pauseHistory) {
 
     /** The initial state of a job, before any instance has started its schedule. */
     static final JobState NEW = new JobState(
@@ -30,9 +32,14 @@ record JobState(
             List.of(),
             new Control(Mode.STARTING, false, false, 0),
             new Plan("", 0, 0),
-            new Progress(0, null, 0));
+            new Progress(0, null, 0),
+            List.of());
 
     private static final int HISTORY_MAX = 50;
+    private static final int PAUSE_HISTORY_MAX = 20;
+
+    /** Every instance reads the whole state after each write, so only a few runs keep their stack traces. */
+    private static final int STACK_TRACES_MAX = 3;
 
     /** Determines whether the job runs at its scheduled times. */
     enum Mode {
@@ -82,14 +89,15 @@ record JobState(
 
     JobState {
         history = List.copyOf(history);
+        pauseHistory = List.copyOf(pauseHistory);
     }
 
     JobState withCursor(long millis) {
-        return new JobState(millis, running, history, control, plan, progress);
+        return new JobState(millis, running, history, control, plan, progress, pauseHistory);
     }
 
     JobState withHistory(List<JobRun> runs) {
-        return new JobState(cursorMillis, running, runs, control, plan, progress);
+        return new JobState(cursorMillis, running, runs, control, plan, progress, pauseHistory);
     }
 
     JobState withMode(Mode mode) {
@@ -115,11 +123,29 @@ record JobState(
                 : with(new Progress(nowMillis, progress.lastSuccess(), progress.unmetMillis()));
     }
 
+    /** Returns a copy in which the job is paused. */
+    JobState paused(long nowMillis) {
+        JobState paused = withMode(Mode.PAUSED);
+        return isPaused() ? paused : paused.withPauseEvent(nowMillis);
+    }
+
     /**
-     * Returns a copy in which the job is resumed. Scheduled times from before the pause no longer make the job overdue.
+     * Returns a copy in which the job is resumed, if it is paused. Scheduled times from before the pause no longer make
+     * the job overdue.
      */
-    JobState resumed() {
-        return withMode(Mode.STARTING).with(new Progress(progress.createdMillis(), progress.lastSuccess(), 0));
+    JobState resumed(long nowMillis) {
+        if (!isPaused()) {
+            return this;
+        }
+        return withMode(Mode.STARTING)
+                .with(new Progress(progress.createdMillis(), progress.lastSuccess(), 0))
+                .withPauseEvent(nowMillis);
+    }
+
+    private JobState withPauseEvent(long nowMillis) {
+        JobPauseEvent event = new JobPauseEvent(Instant.ofEpochMilli(nowMillis), isPaused());
+        List<JobPauseEvent> events = prepend(event, pauseHistory, PAUSE_HISTORY_MAX);
+        return new JobState(cursorMillis, running, history, control, plan, progress, events);
     }
 
     /** Returns a copy that records a request for a manual run. */
@@ -159,14 +185,27 @@ record JobState(
     /** Returns a copy that records the start of an attempt. It replaces any pending retry, and serves any request. */
     JobState started(JobRun run) {
         Control after = new Control(control.mode(), false, false, 0);
-        return new JobState(cursorMillis, run, history, after, plan, progress);
+        return new JobState(cursorMillis, run, history, after, plan, progress, pauseHistory);
     }
 
     /** Returns a copy that records the end of the current run and adds it to the history. */
     JobState ended(JobRun run) {
         Progress after = run.outcome() == JobOutcome.DONE ? new Progress(progress.createdMillis(), run, 0) : progress;
         Control idle = new Control(control.mode(), control.runRequested(), false, 0);
-        return new JobState(cursorMillis, null, prepend(run, history, HISTORY_MAX), idle, plan, after);
+        List<JobRun> runs = withoutOldStackTraces(prepend(run, history, HISTORY_MAX));
+        return new JobState(cursorMillis, null, runs, idle, plan, after, pauseHistory);
+    }
+
+    private static List<JobRun> withoutOldStackTraces(List<JobRun> runs) {
+        List<JobRun> result = new ArrayList<>();
+        int traces = 0;
+        for (JobRun run : runs) {
+            if (!run.stackTrace().isEmpty()) {
+                traces++;
+            }
+            result.add(traces > STACK_TRACES_MAX ? run.withStackTrace("") : run);
+        }
+        return result;
     }
 
     /** Converts this state to the public {@code JobStatus}. */
@@ -184,7 +223,8 @@ record JobState(
                 instant(control.retryMillis()),
                 instant(dueSinceMillis(next)),
                 Optional.ofNullable(progress.lastSuccess()),
-                runs);
+                runs,
+                pauseHistory);
     }
 
     private long dueSinceMillis(long nextMillis) {
@@ -198,15 +238,15 @@ record JobState(
     }
 
     private JobState with(Control changed) {
-        return new JobState(cursorMillis, running, history, changed, plan, progress);
+        return new JobState(cursorMillis, running, history, changed, plan, progress, pauseHistory);
     }
 
     private JobState with(Plan changed) {
-        return new JobState(cursorMillis, running, history, control, changed, progress);
+        return new JobState(cursorMillis, running, history, control, changed, progress, pauseHistory);
     }
 
     private JobState with(Progress changed) {
-        return new JobState(cursorMillis, running, history, control, plan, changed);
+        return new JobState(cursorMillis, running, history, control, plan, changed, pauseHistory);
     }
 
     private static Optional<Instant> instant(long millis) {

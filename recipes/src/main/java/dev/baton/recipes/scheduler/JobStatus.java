@@ -22,6 +22,8 @@ import java.util.Optional;
  *     run
  * @param lastSuccess the latest run that ended with {@link JobOutcome#DONE}, even if it is no longer in the history
  * @param history the current run, if there is one, followed by the latest 50
+ * @param pauseHistory the latest 20 pauses and resumes, latest first. An earlier release does not record them, and may
+ *     delete them, so only {@code paused} tells whether the job is paused
  */
 public record JobStatus(
         String path,
@@ -33,12 +35,14 @@ public record JobStatus(
         Optional<Instant> nextAttempt,
         Optional<Instant> dueSince,
         Optional<JobRun> lastSuccess,
-        List<JobRun> history) {
+        List<JobRun> history,
+        List<JobPauseEvent> pauseHistory) {
 
-    /** Creates a status with a defensive copy of the history. */
+    /** Creates a status with defensive copies of the lists. */
     @InternalApi
     public JobStatus {
         history = List.copyOf(history);
+        pauseHistory = List.copyOf(pauseHistory);
     }
 
     /**

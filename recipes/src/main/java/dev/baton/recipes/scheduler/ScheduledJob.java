@@ -592,7 +592,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
         public void runTask(JobRun run) {
             LockHandle held = lock;
             if (held == null) {
-                steps.execute(() -> machine.ran(JobOutcome.FAILED, "the lock was lost", nowMillis()));
+                steps.execute(() -> machine.ran(JobOutcome.FAILED, "the lock was lost", "", nowMillis()));
                 return;
             }
             log.starting(run);
@@ -603,7 +603,8 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
             started.ended.thenAccept(failure -> steps.execute(() -> {
                 attempt = null;
                 unrecordedSuccess = failure.isEmpty() ? run : null;
-                machine.ran(failure.isEmpty() ? JobOutcome.DONE : JobOutcome.FAILED, failure, nowMillis());
+                JobOutcome outcome = failure.isEmpty() ? JobOutcome.DONE : JobOutcome.FAILED;
+                machine.ran(outcome, failure, started.stackTrace(), nowMillis());
             }));
             if (shutdownTimedOut) {
                 started.interruptForClose();

@@ -147,7 +147,7 @@ class JobClocksTest {
         @Override
         public void runTask(JobRun run) {
             dues.add(run.due().toEpochMilli());
-            replies.add(() -> machine.ran(JobOutcome.DONE, "", now + error));
+            replies.add(() -> machine.ran(JobOutcome.DONE, "", "", now + error));
         }
 
         @Override

@@ -22,7 +22,7 @@ class JobLogTest {
 
     private static JobRun attempt(int number) {
         return new JobRun(
-                Instant.EPOCH, Instant.EPOCH, Instant.EPOCH, JobOutcome.RUNNING, "a", number, "", false, number);
+                Instant.EPOCH, Instant.EPOCH, Instant.EPOCH, JobOutcome.RUNNING, "a", number, "", false, number, "");
     }
 
     @ParameterizedTest

@@ -369,7 +369,7 @@ class JobMachineSimTest {
             if (random.nextInt(3) == 0) {
                 instance.working.remove(0);
                 JobOutcome outcome = random.nextBoolean() ? JobOutcome.DONE : JobOutcome.FAILED;
-                instance.machine.ran(outcome, "", now + instance.skew);
+                instance.machine.ran(outcome, "", "", now + instance.skew);
             }
         }
 

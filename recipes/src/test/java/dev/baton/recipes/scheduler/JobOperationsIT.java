@@ -18,6 +18,7 @@ import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
 import dev.baton.wire.op.OpCode;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -209,6 +210,70 @@ class JobOperationsIT extends RecipeSuite {
 
         assertThat(get(request)).isTrue();
         assertThat(awaitStatus(scheduled, JobOperationsIT::isIdle).history()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void theHistoryShowsEachPauseAndResumeOnce(BackEnd kind) throws Exception {
+        ScheduledJob scheduled = schedule(client(kind), IN_YEARS, run -> {});
+        awaitStatus(scheduled, status -> status.nextRun().isPresent());
+        assertThat(scheduled.resume().pauseHistory()).isEmpty();
+        FaultProxy link = link(kind);
+        ReplyBlackhole replies = new ReplyBlackhole(link, OpCode.SET_DATA, job + "/state");
+        BatonClient operator = client(link, LONG_SESSION, replies);
+
+        CompletableFuture<JobStatus> pause = JobInspector.on(operator).job(job).pauseAsync();
+        awaitStatus(scheduled, JobStatus::paused);
+        link.cut();
+        replies.end();
+        get(pause);
+        scheduled.pause();
+        scheduled.resume();
+        scheduled.resume();
+
+        // The instance has written the state again once it shows the next run.
+        assertThat(awaitStatus(scheduled, status -> status.nextRun().isPresent())
+                        .pauseHistory())
+                .extracting(JobPauseEvent::paused)
+                .containsExactly(false, true);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aHugeFailureIsRecordedInTwoKilobytes(BackEnd kind) {
+        ScheduledJob scheduled = schedule(client(kind), IN_YEARS, JobOperationsIT::failAtLength);
+        scheduled.runNow();
+
+        JobRun failed = awaitStatus(scheduled, status -> status.lastRun().isPresent())
+                .lastRun()
+                .orElseThrow();
+
+        assertThat(failed.stackTrace()).startsWith("java.io.IOException");
+        assertThat(bytes(failed.message() + failed.stackTrace())).hasSizeLessThanOrEqualTo(2_048);
+    }
+
+    private static void failAtLength(JobContext run) throws Exception {
+        Exception failure = new IOException("ü".repeat(10_000));
+        for (int i = 0; i < 15; i++) {
+            failure = new IllegalStateException(failure);
+        }
+        throw failure;
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aStoppedRunShowsWhereItWasWaiting(BackEnd kind) throws Exception {
+        ScheduledJob scheduled = schedule(client(kind), IN_YEARS, this::workUntilPermitted);
+        scheduled.runNow();
+        nextRun();
+
+        scheduled.cancel();
+
+        JobRun failed = awaitStatus(scheduled, status -> status.lastRun().isPresent())
+                .lastRun()
+                .orElseThrow();
+        assertThat(failed.message()).contains("cancelled");
+        assertThat(failed.stackTrace()).contains("workUntilPermitted(JobOperationsIT.java:");
     }
 
     @ParameterizedTest

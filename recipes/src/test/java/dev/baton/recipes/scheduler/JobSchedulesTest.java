@@ -2,7 +2,6 @@ package dev.baton.recipes.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.recipes.scheduler.JobState.Mode;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -124,7 +123,7 @@ class JobSchedulesTest {
         other.reschedule(running.spec);
         runUntil("01T05:30");
         hanging = false;
-        running.machine.ran(JobOutcome.DONE, "", now);
+        running.machine.ran(JobOutcome.DONE, "", "", now);
         runUntil("01T06:30");
 
         assertThat(runs).containsExactly("01T03:00", "01T06:00");
@@ -208,12 +207,12 @@ class JobSchedulesTest {
     @EnumSource(MisfirePolicy.class)
     void aPauseSurvivesRestartsAndItsTimesAreSkipped(MisfirePolicy misfire) {
         Instance first = new Instance(AT_3.withMisfire(misfire));
-        operate(job -> job.withMode(Mode.PAUSED));
+        operate(job -> job.paused(now));
         first.close();
         new Instance(AT_3.withMisfire(misfire));
         runUntil("03T04:00");
         assertThat(overdue()).isZero();
-        operate(JobState::resumed);
+        operate(job -> job.resumed(now));
         assertThat(overdue()).isZero();
         runUntil("04T04:00");
 
@@ -223,10 +222,10 @@ class JobSchedulesTest {
     @Test
     void aScheduleThatChangesDuringAPauseAppliesAfterIt() {
         new Instance(AT_3);
-        operate(job -> job.withMode(Mode.PAUSED));
+        operate(job -> job.paused(now));
         new Instance(AT_9);
         runUntil("01T01:00");
-        operate(JobState::resumed);
+        operate(job -> job.resumed(now));
         runUntil("01T10:00");
 
         assertThat(runs).containsExactly("01T09:00");
@@ -278,9 +277,9 @@ class JobSchedulesTest {
         hanging = true;
         new Instance(AT_3);
         runUntil("01T05:00");
-        operate(job -> job.withMode(Mode.PAUSED));
+        operate(job -> job.paused(now));
         assertThat(overdue()).isZero();
-        operate(JobState::resumed);
+        operate(job -> job.resumed(now));
         runUntil("03T03:00");
 
         assertThat(overdue()).isEqualTo(Duration.ofDays(2));
@@ -420,9 +419,9 @@ class JobSchedulesTest {
         outcome = JobOutcome.FAILED;
         new Instance(retrying(AT_3, 2));
         runUntil("01T03:30");
-        operate(job -> job.withMode(Mode.PAUSED));
+        operate(job -> job.paused(now));
         runUntil(resumed);
-        operate(JobState::resumed);
+        operate(job -> job.resumed(now));
 
         assertThat(runs).isEqualTo(retry == null ? List.of("01T03:00") : List.of("01T03:00", retry));
         assertThat(status().nextAttempt()).isEmpty();
@@ -433,7 +432,7 @@ class JobSchedulesTest {
         outcome = JobOutcome.FAILED;
         new Instance(retrying(cron("0 3,5 * * *"), 3));
         runUntil("01T03:30");
-        operate(job -> job.withMode(Mode.PAUSED).requested());
+        operate(job -> job.paused(now).requested());
         runUntil("02T00:00");
 
         assertThat(runs)
@@ -598,7 +597,7 @@ class JobSchedulesTest {
         runUntil("01T03:01");
         switch (end) {
             case "close" -> busy.close();
-            case "pause" -> operate(job -> job.withMode(Mode.PAUSED));
+            case "pause" -> operate(job -> job.paused(now));
             case "reschedule" -> busy.reschedule(AT_9);
             default -> locked = true;
         }
@@ -771,7 +770,7 @@ class JobSchedulesTest {
                     : " #" + run.attempt() + " at " + run.started().toString().substring(8, 16);
             runs.add(run.due().toString().substring(8, 16) + (run.manual() ? " manual" : "") + retry);
             if (!hanging) {
-                replies.add(() -> machine.ran(outcome, "", now));
+                replies.add(() -> machine.ran(outcome, "", "", now));
             }
         }
 

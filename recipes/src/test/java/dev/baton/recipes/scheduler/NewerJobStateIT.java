@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 /** Tests job states with the fields and constants that a later release may add. */
 class NewerJobStateIT extends RecipeSuite {
     private static final String FIELD = "\"pauses\":[{\"by\":\"ann\",\"at\":1.50}]";
+    private static final String PAUSE = "{\"time\":1,\"paused\":true,\"by\":\"ann\"}";
     private static final String SKIPPED = run(2, "SKIPPED", "\"cost\":{\"cents\":2}");
     private static final String SAME_TIME = run(2, "DEFERRED", "\"cost\":null");
     private static final String DONE = run(1, "DONE", "\"cost\":1");
@@ -33,8 +34,8 @@ class NewerJobStateIT extends RecipeSuite {
     /** Stores a job that has long been due. */
     private void store(BackEnd on, String fields) {
         client = client(on);
-        String json = "{\"cursor\":2," + fields + "," + FIELD + ",\"lastSuccess\":" + DONE + ",\"history\":[" + SKIPPED
-                + "," + SAME_TIME + "," + DONE + "]}";
+        String json = "{\"cursor\":2," + fields + "," + FIELD + ",\"pauseHistory\":[" + PAUSE + "],\"lastSuccess\":"
+                + DONE + ",\"history\":[" + SKIPPED + "," + SAME_TIME + "," + DONE + "]}";
         client.create(state, bytes(json), CreateOptions.DEFAULT.withParents());
     }
 
@@ -44,7 +45,7 @@ class NewerJobStateIT extends RecipeSuite {
     }
 
     private void assertNothingIsLost() {
-        assertThat(client.getData(state).text()).contains(FIELD, SKIPPED + "," + SAME_TIME + "," + DONE);
+        assertThat(client.getData(state).text()).contains(FIELD, PAUSE, SKIPPED + "," + SAME_TIME + "," + DONE);
     }
 
     @ParameterizedTest

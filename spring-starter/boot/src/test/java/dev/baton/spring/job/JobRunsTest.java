@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.example.reports.FailingReports;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
@@ -198,6 +199,17 @@ class JobRunsTest {
             other.sync(lock);
             other.delete(lock + "/" + other.getChildren(lock).names().get(0));
             soon().until(losing.result()::isCancelled);
+        });
+    }
+
+    @Test
+    void aFailedRunNamesTheMethodAndItsLine() {
+        runner.withBean(FailingReports.class).run(context -> {
+            job(context, "report").runNow();
+
+            assertThat(ended("report", 1).getFirst().stackTrace())
+                    .startsWith("java.lang.NumberFormatException")
+                    .containsPattern("FailingReports\\.send\\(FailingReports\\.java:\\d+\\)");
         });
     }
 
