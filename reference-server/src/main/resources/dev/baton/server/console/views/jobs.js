@@ -15,6 +15,8 @@ const OUTCOMES = {
   UNKNOWN: ['Unknown', 'warning'],
 };
 
+const EVENTS = { ...OUTCOMES, PAUSED: ['Paused', 'warning'], RESUMED: ['Resumed'] };
+
 /** A job that is due needs a moment to start. */
 const OVERDUE_SECONDS_MIN = 60;
 
@@ -27,12 +29,12 @@ const JOB_COLUMNS = [
   { title: '', number: true, cell: (job) => html`<${Buttons} job=${job} />` },
 ];
 
-const RUN_COLUMNS = [
-  { title: 'Started', cell: (run) => when(Date.parse(run.started)) },
-  { title: 'Outcome', cell: (run) => html`<${Outcome} run=${run} />` },
-  { title: 'Duration', number: true, cell: (run) => (run.outcome === 'MISSED' ? '–' : millis(durationOf(run))) },
-  { title: 'Instance', cell: (run) => run.instance },
-  { title: 'Reason', wide: true, cell: (run) => run.message },
+const HISTORY_COLUMNS = [
+  { title: 'Time', cell: (entry) => when(Date.parse(entry.time)) },
+  { title: 'Event', cell: (entry) => html`<${EventBadge} entry=${entry} />` },
+  { title: 'Duration', number: true, cell: (entry) => (hasDuration(entry) ? millis(durationOf(entry)) : '–') },
+  { title: 'Instance', cell: (entry) => entry.instance },
+  { title: 'Reason', wide: true, cell: (entry) => html`<${Reason} entry=${entry} />` },
 ];
 
 export const initialState = () => ({ filter: '' });
@@ -42,9 +44,10 @@ export const load = async ({ api, parameters }) => ({ answer: await readBelow(ap
 const isFailing = (job) => OUTCOMES[job.lastOutcome]?.[1] === 'error';
 const canBeCancelled = (job) => job.runningOn !== null || job.nextAttempt !== null;
 const searchText = (job) => `${job.job} ${job.state} ${job.lastOutcome} ${job.lastError ?? ''}`;
+const hasDuration = ({ event }) => event in OUTCOMES && event !== 'MISSED';
 
-function durationOf({ outcome, started, ended }) {
-  return Math.max(0, (outcome === 'RUNNING' ? Date.now() : Date.parse(ended)) - Date.parse(started));
+function durationOf({ time, ended }) {
+  return Math.max(0, (ended === null ? Date.now() : Date.parse(ended)) - Date.parse(time));
 }
 
 export function View({ answer }) {
@@ -58,7 +61,7 @@ export function View({ answer }) {
     <${Page} title="Jobs" summary=${summary} answer=${answer}>
       <${Table} rows=${matching(jobs, filter, searchText)} columns=${JOB_COLUMNS} empty=${noneOf('jobs', jobs, answer)}
         row=${(job) => ({ key: job.job, class: job.history ? 'chosen' : null })}
-        below=${(job) => job.history && html`<${Runs} runs=${job.history} />`} />
+        below=${(job) => job.history && html`<${JobHistory} entries=${job.history} />`} />
     <//>`;
 }
 
@@ -100,11 +103,20 @@ function NextRun({ job: { nextAttempt, nextRun } }) {
   return html`<div class="stacked">${nextAttempt && 'Retry at '}${when(Date.parse(moment))}</div>`;
 }
 
-const Runs = ({ runs }) => html`<${Table} rows=${runs} columns=${RUN_COLUMNS} empty="The job has not run yet." />`;
+// The key keeps an open stack trace with its run when a later run is added above it.
+const JobHistory = ({ entries }) => html`
+  <${Table} rows=${entries} columns=${HISTORY_COLUMNS} empty="The job has not run yet."
+    row=${(entry) => ({ key: `${entry.time} ${entry.event}` })} />`;
 
-function Outcome({ run }) {
-  const details = [run.manual && 'manual', run.attempt > 1 && `attempt ${run.attempt}`].filter(Boolean).join(', ');
-  return html`<span class="nowrap">${badge(...OUTCOMES[run.outcome])} <span class="quiet">${details}</span></span>`;
+function EventBadge({ entry: { event, manual, attempt } }) {
+  const details = [manual && 'manual', attempt > 1 && `attempt ${attempt}`].filter(Boolean).join(', ');
+  return html`<span class="nowrap">${badge(...EVENTS[event])} <span class="quiet">${details}</span></span>`;
+}
+
+function Reason({ entry: { message, stackTrace } }) {
+  return stackTrace
+    ? html`<details><summary>${message}</summary><pre tabindex="0">${stackTrace}</pre></details>`
+    : message;
 }
 
 function Buttons({ job }) {

@@ -110,24 +110,11 @@ final class ClientAnswers {
             Map<String, @Nullable Object> job = JobRow.table().object(row);
             job.put("lastStart", row.job().lastRun().map(JobRun::started).orElse(null));
             if (row.job().path().equals(request.parameters().get("path"))) {
-                job.put(
-                        "history",
-                        row.job().history().stream().map(ClientAnswers::run).toList());
+                job.put("history", row.history());
             }
             jobs.add(job);
         }
         return Map.of("roots", roots, "jobs", jobs, "refused", listing.refused(), "damaged", listing.damaged());
-    }
-
-    private static Map<String, Object> run(JobRun run) {
-        return Map.of(
-                "started", run.started(),
-                "ended", run.ended(),
-                "outcome", run.outcome(),
-                "instance", run.instance(),
-                "message", run.message(),
-                "manual", run.manual(),
-                "attempt", run.attempt());
     }
 
     private static Map<String, Object> queues(BatonClient client, ConsoleRequest request) {

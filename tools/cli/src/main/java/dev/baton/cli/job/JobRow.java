@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -127,6 +128,11 @@ public record JobRow(JobStatus job, int instances) {
                         row -> row.job().lastRun().map(JobRun::attempt).orElse(null))
                 .field("nextAttempt", row -> time(row.job().nextAttempt()))
                 .field("overdueSeconds", row -> row.job().overdue(Instant.now()).toSeconds());
+    }
+
+    /** Returns the job's runs, pauses and resumes as the machine-readable formats print them, latest first. */
+    public List<Map<String, @Nullable Object>> history() {
+        return HistoryRow.of(job).stream().map(HistoryRow.table()::object).toList();
     }
 
     private static @Nullable String time(Optional<Instant> time) {

@@ -2,6 +2,8 @@ package dev.baton.cli.job;
 
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.output.Color;
+import dev.baton.cli.output.OutputFormat;
 import dev.baton.cli.output.Printer;
 import dev.baton.cli.znode.Subtree;
 import dev.baton.client.BatonClient;
@@ -27,6 +29,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  baton jobs",
+            "  baton jobs /scopes/shop/jobs/clean-up",
             "  baton jobs run /scopes/shop/jobs/clean-up",
             "  baton jobs cancel /scopes/shop/jobs/clean-up",
             "  baton jobs pause /scopes/shop/jobs/clean-up"
@@ -39,7 +42,7 @@ public final class JobsCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "PATH",
             arity = "0..1",
-            description = "A job, or an ancestor of jobs. Default: /jobs and /scopes.")
+            description = "A job, to show its history too, or an ancestor of jobs. Default: /jobs and /scopes.")
     private @Nullable String root;
 
     public JobsCommand(BatonCommand baton) {
@@ -51,7 +54,13 @@ public final class JobsCommand implements Callable<Integer> {
         BatonClient client = baton.client();
         List<String> roots = JobRow.roots(root);
         JobRow.Listing listing = JobRow.find(client, roots);
-        if (!listing.rows().isEmpty() || listing.refused().isEmpty()) {
+        Optional<JobRow> chosen = listing.rows().stream()
+                .filter(row -> row.job().path().equals(root))
+                .findFirst();
+        if (chosen.isPresent()) {
+            baton.printer().print(JobRow.table().field("history", JobRow::history), listing.rows());
+            printHistory(HistoryRow.of(chosen.get().job()));
+        } else if (!listing.rows().isEmpty() || listing.refused().isEmpty()) {
             baton.printer().print(JobRow.table(), listing.rows());
         }
         listing.damaged().forEach(job -> baton.printNote("Cannot parse the state of the job " + job + "."));
@@ -66,6 +75,24 @@ public final class JobsCommand implements Callable<Integer> {
                             : "There is no job at or below " + String.join(" or ", roots) + ".");
         }
         return ExitCode.OK;
+    }
+
+    private void printHistory(List<HistoryRow> history) {
+        Printer printer = baton.printer();
+        if (printer.format() != OutputFormat.TABLE || history.isEmpty()) {
+            return;
+        }
+        printer.printLine(Color.NONE, "");
+        printer.print(HistoryRow.table(), history);
+        for (HistoryRow row : history) {
+            JobRun run = row.run();
+            if (run != null && !run.stackTrace().isEmpty()) {
+                printer.printLine(Color.NONE, "");
+                printer.printLine(Color.NONE, "The run of " + row.shortTime() + " failed on " + run.instance() + ":");
+                // Indent the lines, so that they cannot pass for this command's own.
+                run.stackTrace().lines().forEach(line -> printer.printLine(Color.NONE, "  " + line));
+            }
+        }
     }
 
     @Command(

@@ -344,6 +344,27 @@ class RunningServerTest {
     }
 
     @Test
+    void aJobsHistoryShowsItsPausesAndWhereItFailed() {
+        String state = """
+                {"cursor":1,"history":[
+                  {"started":3000,"outcome":"FAILED","instance":"pod-7","message":"no paper",
+                   "stackTrace":"no paper\\u001b[K\\n  at com.example.Post.send(Post.java:21)"},
+                  {"started":1000,"outcome":"DONE"}],
+                 "pauseHistory":[{"time":4000,"paused":false},{"time":2000,"paused":true}]}""";
+        client.create(
+                "/history/post/state", state.getBytes(StandardCharsets.UTF_8), CreateOptions.DEFAULT.withParents());
+
+        assertThat(run(0, "jobs /history/post"))
+                .containsSubsequence("EVENT", "RESUMED", "FAILED", "PAUSED", "DONE", "failed on pod-7")
+                .contains("\n    at com.example.Post.send(Post.java:21)")
+                .doesNotContain("\033");
+        assertThat(run(0, "jobs /history/post --output json"))
+                .containsSubsequence("\"history\"", "RESUMED", "FAILED", "Post.java:21", "PAUSED", "DONE")
+                .endsWith("]\n");
+        assertThat(run(0, "jobs /history")).doesNotContain("Post.java");
+    }
+
+    @Test
     void settingsArePublishedListedAndRolledBack() throws Exception {
         ConfigStore store = ConfigStore.on(client, "/settings/shop");
         Files.writeString(dir.resolve("shop.yaml"), "shop:\n  tax: 1.10\n  cities: [Köln, Bonn]\n  note:\n");

@@ -164,6 +164,12 @@ class ConsoleApplicationsIT {
                 browser.checkOnEachScreen("jobs");
                 browser.save(Browser.IMAGES.resolve("console-jobs.png"), "#page", MARGIN);
 
+                browser.run("document.querySelector('tr.below summary').click()");
+                browser.awaitText("(ConsoleApplicationsIT.java:");
+                report.pause();
+                report.resume();
+                browser.awaitText("Resumed");
+
                 broken.set(false);
                 browser.clickInRow("sales-report", "Run now…");
                 browser.confirm("Run this job now");
