@@ -244,7 +244,8 @@ abstract class SchemaSuite {
         loadVersion2();
         outbox.createTables();
         try (Connection connection = database.connect()) {
-            assertThat(outbox.listTasks(connection, QUEUE, TaskQuery.byKeyPrefix("Zoë")).tasks())
+            assertThat(outbox.listTasks(connection, QUEUE, TaskQuery.byKeyPrefix("Zoë"))
+                            .tasks())
                     .extracting(WaitingTask::key)
                     .containsExactly("Zoë 注文 😀");
             assertThat(outbox.findTask(connection, QUEUE, "order-42")).isPresent();

@@ -31,7 +31,7 @@ class JobMetricsTest {
     }
 
     private static JobRun run(int startedAgo, Instant ended, JobOutcome outcome) {
-        return new JobRun(ago(startedAgo), ago(startedAgo), ended, outcome, "other", 1, "", false, 1);
+        return new JobRun(ago(startedAgo), ago(startedAgo), ended, outcome, "other", 1, "", false, 1, "");
     }
 
     private static Optional<JobStatus> status(Optional<Instant> dueSince, Optional<JobRun> success, JobRun... runs) {
@@ -45,7 +45,8 @@ class JobMetricsTest {
                 Optional.empty(),
                 dueSince,
                 success,
-                List.of(runs)));
+                List.of(runs),
+                List.of()));
     }
 
     private static List<String> scrape(Optional<JobStatus> status) {

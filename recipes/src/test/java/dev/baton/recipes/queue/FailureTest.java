@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 class FailureTest {
     @Test
     void aMessageCannotPassForTheDetails() {
-        Failure failure = Failure.of(new IllegalStateException("bad\n\f1 forged\n  at nowhere")).since(7);
+        Failure failure = Failure.of(new IllegalStateException("bad\n\f1 forged\n  at nowhere"))
+                .since(7);
 
         assertThat(Failure.decode(failure.encode())).isEqualTo(failure);
     }

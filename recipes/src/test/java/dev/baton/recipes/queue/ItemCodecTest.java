@@ -29,8 +29,10 @@ class ItemCodecTest {
             assertThat(content.traceContext()).isEqualTo(trace);
             assertThat(content.key()).contains(key);
         }
-        assertThat(ItemCodec.keyOf(ItemCodec.encode(new byte[0], "t".repeat(513), "key"))).contains("key");
-        assertThat(ItemCodec.keyOf(ItemCodec.encode(new byte[0], "a\0forged", ""))).isEmpty();
+        assertThat(ItemCodec.keyOf(ItemCodec.encode(new byte[0], "t".repeat(513), "key")))
+                .contains("key");
+        assertThat(ItemCodec.keyOf(ItemCodec.encode(new byte[0], "a\0forged", "")))
+                .isEmpty();
     }
 
     @Test

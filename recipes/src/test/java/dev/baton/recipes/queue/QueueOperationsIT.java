@@ -181,7 +181,8 @@ class QueueOperationsIT extends RecipeSuite {
 
         assertThat(queue.deadLetters()).extracting(DeadLetter::key).containsExactly(Optional.of("b-1"));
         assertThat(List.of(queue.take(LIMIT), queue.take(LIMIT)))
-                .extracting(item -> item.key().orElseThrow() + " " + item.traceContext().orElseThrow())
+                .extracting(item ->
+                        item.key().orElseThrow() + " " + item.traceContext().orElseThrow())
                 .containsExactlyInAnyOrder("a-1 trace", "a-2 trace");
     }
 

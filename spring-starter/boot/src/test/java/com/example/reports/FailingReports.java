@@ -7,6 +7,13 @@ import java.util.stream.Stream;
 public class FailingReports {
     @ClusterScheduled(name = "report", fixedDelayString = "3650d")
     public int send() {
+        return total(5);
+    }
+
+    private int total(int depth) {
+        if (depth > 0) {
+            return total(depth - 1);
+        }
         return Stream.of("forty-two").mapToInt(Integer::parseInt).sum();
     }
 }

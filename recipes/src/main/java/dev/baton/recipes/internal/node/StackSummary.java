@@ -108,18 +108,21 @@ public final class StackSummary {
         return String.join("\n", lines);
     }
 
-    /** Returns the application's first frames, and the first of any library, which may be the team's own. */
+    /** Returns the application's first frames and its last, and the first of any library, which may be the team's. */
     private Set<Integer> essentialIndexes(List<StackTraceElement> frames) {
         List<Integer> candidates = IntStream.range(0, frames.size())
                 .filter(i -> !isInfrastructure(frames.get(i)))
                 .boxed()
                 .toList();
         Set<Integer> essential = new HashSet<>(candidates.subList(0, Math.min(1, candidates.size())));
-        candidates.stream()
+        List<Integer> own = candidates.stream()
                 .filter(i -> applicationPackages.contains(rootPackageOf(frames.get(i))))
                 .filter(i -> !frames.get(i).getClassName().contains("$$")) // a generated proxy has no source
-                .limit(APPLICATION_FRAMES_MAX)
-                .forEach(essential::add);
+                .toList();
+        own.stream().limit(APPLICATION_FRAMES_MAX).forEach(essential::add);
+        if (!own.isEmpty()) {
+            essential.add(own.getLast()); // the listener or the job's method
+        }
         return essential;
     }
 

@@ -26,6 +26,11 @@ class SpringPagesIT {
 
     private static final Pattern TYPE = Pattern.compile("(?m)^(?:public )?(?:class|record) (\\w+)");
 
+    private static final Pattern CLOCK_SECTION = Pattern.compile("(?s)## Move time in a test.*?(?=\n## )");
+
+    private static final String TEST_STARTER = "<dependency><groupId>org.springframework.boot</groupId>"
+            + "<artifactId>spring-boot-starter-test</artifactId><scope>test</scope></dependency>";
+
     @TempDir
     private Path folder;
 
@@ -52,15 +57,66 @@ class SpringPagesIT {
     void theTestsNeedNoOtherDependencies() throws IOException, InterruptedException {
         String starter = blocks(Files.readString(DOCS.resolve("spring/README.md")), "xml")
                 .get(0);
-        String test = "<dependency><groupId>org.springframework.boot</groupId>"
-                + "<artifactId>spring-boot-starter-test</artifactId><scope>test</scope></dependency>";
-        Path project = create(Files.readString(DOCS.resolve("spring/testing.md")), "test", starter + test);
+        String page = Files.readString(DOCS.resolve("spring/testing.md"));
+        Path project = create(CLOCK_SECTION.matcher(page).replaceFirst(""), "test", starter + TEST_STARTER);
 
         Shop.build(folder, project, "-Dtest=!*InContainersTest");
 
         assertThat(folder.resolve("build.log")).content().contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
         assertThat(project.resolve("target/test-classes/inventory/OrdersInContainersTest.class"))
                 .exists();
+    }
+
+    /** The setup is that of the guide to queues. The pages leave the imports and the service's fields to the reader. */
+    @Test
+    void theTestWithAClockPasses() throws IOException, InterruptedException {
+        String queues = Files.readString(DOCS.resolve("spring/queues.md"));
+        Path project = create(queues.substring(0, queues.indexOf("Create a table of your own")), "main", TEST_STARTER);
+        String imports = """
+                package inventory;
+                import dev.baton.spring.queue.QueueTemplate;
+                import java.time.*;
+                import org.springframework.context.annotation.*;
+                import org.springframework.jdbc.core.simple.JdbcClient;
+                """;
+        write(
+                project.resolve("src/main/resources/schema.sql"),
+                "create table purchases (id varchar(9) primary key, state varchar(9), deadline timestamp);");
+        write(
+                project.resolve("src/main/java/inventory/Purchases.java"),
+                imports + """
+                import dev.baton.spring.annotation.QueueListener;
+                import java.sql.Timestamp;
+                import org.springframework.beans.factory.annotation.Autowired;
+                import org.springframework.transaction.annotation.Transactional;
+                @org.springframework.stereotype.Service
+                public class Purchases {
+                    @Autowired QueueTemplate queues;
+                    @Autowired JdbcClient database;
+                    @Autowired Clock clock;
+                    @Bean static Clock clock() { return Clock.systemUTC(); }
+                """
+                        + blocks(Files.readString(DOCS.resolve("spring/tasks.md")), "java")
+                                .get(0) + "}");
+        String section = CLOCK_SECTION
+                .matcher(Files.readString(DOCS.resolve("spring/testing.md")))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
+        write(
+                project.resolve("src/test/java/inventory/UnpaidOrderTest.java"),
+                imports + """
+                import static org.assertj.core.api.Assertions.assertThat;
+                import dev.baton.testing.*;
+                import org.junit.jupiter.api.Test;
+                import org.springframework.beans.factory.annotation.Autowired;
+                import org.springframework.boot.test.context.*;
+                """ + blocks(section, "java").get(0));
+
+        Shop.build(folder, project);
+
+        assertThat(folder.resolve("build.log")).content().contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
     }
 
     /** Takes the POM and the main class from the tutorial, and the dependencies and all other files from the page. */

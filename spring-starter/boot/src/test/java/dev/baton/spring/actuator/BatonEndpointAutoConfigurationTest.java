@@ -6,7 +6,6 @@ import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
-import dev.baton.spring.queue.QueueTemplate;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.scheduler.JobInspector;
@@ -22,6 +21,7 @@ import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.spring.lock.BatonLockRegistry;
 import dev.baton.spring.lock.BatonLockRegistryAutoConfiguration;
 import dev.baton.spring.metrics.BatonMetricsAutoConfiguration;
+import dev.baton.spring.queue.QueueTemplate;
 import dev.baton.spring.recipes.RecipeSource;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -229,7 +229,11 @@ class BatonEndpointAutoConfigurationTest {
             DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
             beans.registerSingleton("jobs", (RecipeSource) () ->
                     IntStream.range(0, 30).mapToObj(i -> JobInspector.on(client).job("/jobs/job-" + i)));
-            BatonEndpoint endpoint = new BatonEndpoint(Map.of(), beans.getBeanProvider(RecipeSource.class), beans.getBeanProvider(QueueTemplate.class), null);
+            BatonEndpoint endpoint = new BatonEndpoint(
+                    Map.of(),
+                    beans.getBeanProvider(RecipeSource.class),
+                    beans.getBeanProvider(QueueTemplate.class),
+                    null);
 
             assertThat(assertTimeout(Duration.ofSeconds(10), endpoint::state).get("jobs"))
                     .asString()
@@ -258,7 +262,8 @@ class BatonEndpointAutoConfigurationTest {
     @Test
     void backsOffForTheUsersEndpoint() {
         DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
-        BatonEndpoint own = new BatonEndpoint(Map.of(), beans.getBeanProvider(RecipeSource.class), beans.getBeanProvider(QueueTemplate.class), null);
+        BatonEndpoint own = new BatonEndpoint(
+                Map.of(), beans.getBeanProvider(RecipeSource.class), beans.getBeanProvider(QueueTemplate.class), null);
         runner.withBean("own", BatonEndpoint.class, () -> own)
                 .run(context -> assertThat(context).getBean(BatonEndpoint.class).isSameAs(own));
     }

@@ -45,6 +45,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import org.springframework.transaction.support.TransactionTemplate;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Does the work of a support desk through the endpoint's operations, with the arguments that a request would carry. */
 @BatonTest
@@ -100,6 +101,11 @@ class QueueOperationsTest {
         }
 
         @Bean
+        JsonMapper mapper() {
+            return new JsonMapper();
+        }
+
+        @Bean
         ObservationRegistry observations(Post handler) {
             ObservationRegistry registry = ObservationRegistry.create();
             registry.observationConfig().observationHandler(handler);
@@ -110,20 +116,21 @@ class QueueOperationsTest {
     /** Posts to {@code kind/action}, with a body of {@code name=value} pairs. */
     @SuppressWarnings("unchecked")
     private Map<String, Object> call(String path, String... body) {
-        Map<String, Object> arguments = new HashMap<>(Map.of("kind", path.split("/", 2)[0], "action", path.split("/", 2)[1]));
+        Map<String, Object> arguments =
+                new HashMap<>(Map.of("kind", path.split("/", 2)[0], "action", path.split("/", 2)[1]));
         for (String field : body) {
             arguments.put(field.split("=", 2)[0], field.split("=", 2)[1]);
         }
         var mapper = new ConversionServiceParameterValueMapper();
-        return (Map<String, Object>)
-                new WebEndpointDiscoverer(
-                                context, mapper, EndpointMediaTypes.DEFAULT, null, null, List.of(), List.of(), List.of())
-                        .getEndpoints().stream()
-                                .flatMap(endpoint -> endpoint.getOperations().stream())
-                                .filter(operation -> operation.getRequestPredicate().getPath().equals("baton/{kind}/{action}"))
-                                .findFirst()
-                                .orElseThrow()
-                                .invoke(new InvocationContext(SecurityContext.NONE, arguments));
+        return (Map<String, Object>) new WebEndpointDiscoverer(
+                        context, mapper, EndpointMediaTypes.DEFAULT, null, null, List.of(), List.of(), List.of())
+                .getEndpoints().stream()
+                        .flatMap(endpoint -> endpoint.getOperations().stream())
+                        .filter(operation ->
+                                operation.getRequestPredicate().getPath().equals("baton/{kind}/{action}"))
+                        .findFirst()
+                        .orElseThrow()
+                        .invoke(new InvocationContext(SecurityContext.NONE, arguments));
     }
 
     @Test
@@ -156,7 +163,10 @@ class QueueOperationsTest {
     }
 
     private static double gauge(SimpleMeterRegistry meters, String name) {
-        return meters.get("baton.queue." + name).tag("queue", "/queues/letters").gauge().value();
+        return meters.get("baton.queue." + name)
+                .tag("queue", "/queues/letters")
+                .gauge()
+                .value();
     }
 
     @Test
@@ -164,16 +174,26 @@ class QueueOperationsTest {
         String queue = "queue=/elsewhere/notes";
         assertThat(call("tasks/schedule-if-absent", queue, "key=a", "payload={}", "dueAt=" + LATER))
                 .containsEntry("accepted", true);
-        queues.schedule("/elsewhere/notes", "b", new byte[] {-1}, Instant.parse(LATER).plusSeconds(1));
-        assertThat(context.getBean(BatonEndpoint.class).count("tasks").toString()).contains("/elsewhere/notes=2");
+        queues.schedule(
+                "/elsewhere/notes", "b", new byte[] {-1}, Instant.parse(LATER).plusSeconds(1));
+        assertThat(context.getBean(BatonEndpoint.class).count("tasks").toString())
+                .contains("/elsewhere/notes=2");
 
         Map<String, Object> first = call("tasks/list", queue, "prefix=", "limit=1");
-        assertThat(call("tasks/list", queue, "prefix=", "after=" + first.get("next")).toString())
+        assertThat(call("tasks/list", queue, "prefix=", "after=" + first.get("next"))
+                        .toString())
                 .contains("key=b", "payloadBase64=/w==")
                 .doesNotContain("key=a", "next");
-        assertThat(call("tasks/list", queue, "until=" + LATER).get("tasks")).asInstanceOf(LIST).hasSize(1);
+        assertThat(call("tasks/list", queue, "until=" + LATER).get("tasks"))
+                .asInstanceOf(LIST)
+                .hasSize(1);
+        assertThat(queues.findTask("/elsewhere/notes", "a", Map.class)
+                        .orElseThrow()
+                        .payload()
+                        .isEmpty())
+                .isTrue();
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> queues.findTask("/elsewhere/notes", "b", String.class))
+                .isThrownBy(() -> queues.findTask("/elsewhere/notes", "b", Integer.class))
                 .withMessageContainingAll("'b'", "/elsewhere/notes");
 
         assertThat(call("tasks/cancel", queue, "key=a")).containsEntry("accepted", true);

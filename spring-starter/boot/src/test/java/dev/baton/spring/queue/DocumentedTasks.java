@@ -1,8 +1,8 @@
 package dev.baton.spring.queue;
 
-import java.time.Clock;
 import dev.baton.spring.annotation.QueueListener;
 import java.sql.Timestamp;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -2,8 +2,8 @@ package dev.baton.spring.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.testing.TestClock;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.testing.TestClock;
 import java.nio.file.Path;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,9 @@ class H2OutboxTest extends TaskSupportSuite {
         });
         application
                 .withPropertyValues("baton.outbox.clock=testClock")
-                .run(context -> assertThat(context).getFailure().hasMessageContainingAll("baton.outbox.clock", "[clock]"));
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll("baton.outbox.clock=testClock", "no Clock bean"));
     }
 
     @Test

@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.util.HashMap;
-import java.time.Instant;
-import dev.baton.recipes.queue.RetryingItem;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
+import dev.baton.recipes.queue.RetryingItem;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueConsumer;
@@ -37,6 +35,8 @@ import io.micrometer.observation.transport.SenderContext;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -185,7 +185,11 @@ class QueueListenerTest {
                                                 .value()
                                         == 1);
                     }
-                    assertThat(new BatonEndpoint(Map.of(), context.getBeanProvider(RecipeSource.class), context.getBeanProvider(QueueTemplate.class), null)
+                    assertThat(new BatonEndpoint(
+                                            Map.of(),
+                                            context.getBeanProvider(RecipeSource.class),
+                                            context.getBeanProvider(QueueTemplate.class),
+                                            null)
                                     .state()
                                     .get("consumers")
                                     .toString())
@@ -614,8 +618,11 @@ class QueueListenerTest {
             Map<Integer, Duration> backoffs = new HashMap<>();
             await().atMost(LIMIT).pollInterval(Duration.ofMillis(5)).until(() -> {
                 for (RetryingItem<byte[]> item : items.retryingItems()) {
-                    if (item.nextAttempt().isPresent()) {
-                        backoffs.putIfAbsent(item.attempts(), Duration.between(Instant.now(), item.nextAttempt().get()));
+                    if (item.nextAttempt().filter(Instant.now()::isBefore).isPresent()) {
+                        backoffs.putIfAbsent(
+                                item.attempts(),
+                                Duration.between(
+                                        Instant.now(), item.nextAttempt().get()));
                         items.retryNow();
                     }
                 }

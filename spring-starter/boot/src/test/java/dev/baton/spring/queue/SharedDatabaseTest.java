@@ -4,8 +4,6 @@ import static dev.baton.spring.queue.OutboxSuite.awaitFast;
 import static dev.baton.spring.queue.OutboxSuite.queues;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.testing.EmbeddedBaton;
-import dev.baton.spring.autoconfigure.BatonConnectionDetails;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -13,8 +11,10 @@ import dev.baton.bindings.jdbc.JdbcOutbox;
 import dev.baton.bindings.jdbc.OutboxRelay;
 import dev.baton.client.BatonClient;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.autoconfigure.BatonConnectionDetails;
 import dev.baton.spring.embedded.BatonEmbeddedAutoConfiguration;
 import dev.baton.testing.BatonTest;
+import dev.baton.testing.EmbeddedBaton;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -106,7 +106,8 @@ class SharedDatabaseTest {
         try (EmbeddedBaton other = EmbeddedBaton.start()) {
             laptop.withPropertyValues("baton.embedded.enabled=false")
                     .withBean("batonTestConnectionDetails", BatonConnectionDetails.class, () -> other::connectString)
-                    .run(context -> assertThat(queues(context).runNow("mails", "later")).isFalse());
+                    .run(context ->
+                            assertThat(queues(context).runNow("mails", "later")).isFalse());
         }
     }
 

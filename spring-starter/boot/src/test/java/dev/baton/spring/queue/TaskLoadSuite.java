@@ -3,10 +3,10 @@ package dev.baton.spring.queue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.bindings.jdbc.TaskPage;
-import dev.baton.bindings.jdbc.TaskQuery;
 import dev.baton.bindings.jdbc.JdbcOutbox;
 import dev.baton.bindings.jdbc.OutboxRelay;
+import dev.baton.bindings.jdbc.TaskPage;
+import dev.baton.bindings.jdbc.TaskQuery;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.recipes.queue.WorkQueue;
@@ -247,7 +247,8 @@ abstract class TaskLoadSuite extends TaskSupportSuite {
                 for (String path : List.of(queue, queue + "-small")) {
                     TaskPage<byte[]> page = instance.listTasks(connection, path, query);
                     if (page.next().isPresent()) {
-                        instance.listTasks(connection, path, query.after(page.next().get()));
+                        instance.listTasks(
+                                connection, path, query.after(page.next().get()));
                     }
                 }
             }
@@ -374,7 +375,8 @@ abstract class TaskLoadSuite extends TaskSupportSuite {
                 : "substr(unhex(sha2(n, 256)), 1, 16)";
         for (int from = 0; from < tasks; from += 10_000) {
             database.update(
-                    "insert into baton_outbox_tasks (id, chroot, queue_path, task_key, payload, trace_context, due_at) select " + id + ", '/', ?, concat('order-', n), ?, '', ? + n * 1000"
+                    "insert into baton_outbox_tasks (id, chroot, queue_path, task_key, payload, trace_context, due_at) select "
+                            + id + ", '/', ?, concat('order-', n), ?, '', ? + n * 1000"
                             + " from (select " + from + " + a.d + 10 * b.d + 100 * c.d + 1000 * e.d as n"
                             + " from digits a, digits b, digits c, digits e) numbers",
                     path,

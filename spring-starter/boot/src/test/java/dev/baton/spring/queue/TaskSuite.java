@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import dev.baton.testing.TestClock;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.baton.bindings.jdbc.JdbcOutbox;
 import dev.baton.bindings.jdbc.OutboxRelay;
@@ -15,6 +14,7 @@ import dev.baton.bindings.jdbc.OutboxStatus;
 import dev.baton.client.DataCodec;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueOptions;
+import dev.baton.testing.TestClock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Timestamp;

@@ -49,12 +49,15 @@ abstract class TaskSupportSuite extends TaskSuite {
         application(client, manager.equals("jpa") ? jpa(pool) : new JdbcTransactionManager(pool))
                 .run(context -> {
                     QueueTemplate queues = queues(context);
-                    assertThat(queues.scheduleIfAbsent(queue, "k", "first", NEXT_MONTH)).isTrue();
-                    assertThat(queues.scheduleIfAbsent(queue, "k", "second", PAST)).isFalse();
+                    assertThat(queues.scheduleIfAbsent(queue, "k", "first", NEXT_MONTH))
+                            .isTrue();
+                    assertThat(queues.scheduleIfAbsent(queue, "k", "second", PAST))
+                            .isFalse();
                     transactions(context).executeWithoutResult(transaction -> {
                         assertThat(queues.runNow(queue, "k")).isTrue();
                         assertThat(queues.runNow(queue, "k")).as("already due").isTrue();
-                        assertThat(queues.scheduleIfAbsent(queue, "new", "x", PAST)).isTrue();
+                        assertThat(queues.scheduleIfAbsent(queue, "new", "x", PAST))
+                                .isTrue();
                         assertThat(queues.findTask(queue, "new", String.class)).isPresent();
                         transaction.setRollbackOnly();
                     });
@@ -65,7 +68,8 @@ abstract class TaskSupportSuite extends TaskSuite {
                     readOnly.executeWithoutResult(transaction -> {
                         assertThat(queues.findTask(queue, "k", String.class))
                                 .contains(new WaitingTask<>("k", NEXT_MONTH, "first"));
-                        assertThat(queues.countTasks()).containsExactly(entry(queue.substring("/queues/".length()), 1L));
+                        assertThat(queues.countTasks())
+                                .containsExactly(entry(queue.substring("/queues/".length()), 1L));
                         assertThatIllegalStateException().isThrownBy(() -> queues.runNow(queue, "k"));
                     });
 
@@ -82,7 +86,8 @@ abstract class TaskSupportSuite extends TaskSuite {
     void ofTwoTransactionsOnlyOneSchedulesAnAbsentKey(boolean firstCommits) throws Exception {
         Connection first = begin(Connection.TRANSACTION_READ_COMMITTED);
         Connection other = closeAfterTest(source.getConnection());
-        assertThat(outbox.scheduleIfAbsent(first, queue, "k", "first".getBytes(UTF_8), NEXT_MONTH)).isTrue();
+        assertThat(outbox.scheduleIfAbsent(first, queue, "k", "first".getBytes(UTF_8), NEXT_MONTH))
+                .isTrue();
         Future<Boolean> second =
                 startWaiting(() -> outbox.scheduleIfAbsent(other, queue, "k", "second".getBytes(UTF_8), NEXT_MONTH));
         if (firstCommits) {
@@ -118,7 +123,8 @@ abstract class TaskSupportSuite extends TaskSuite {
         Connection other = closeAfterTest(source.getConnection());
         for (int i = 0; i < 10; i++) {
             assertThat(outbox.runNow(open, queue, "missing " + i)).isFalse();
-            assertThat(outbox.scheduleIfAbsent(other, queue, "key " + i, new byte[0], NEXT_MONTH)).isTrue();
+            assertThat(outbox.scheduleIfAbsent(other, queue, "key " + i, new byte[0], NEXT_MONTH))
+                    .isTrue();
         }
         open.commit();
         assertThat(waitingKeys()).hasSize(10);
@@ -127,8 +133,23 @@ abstract class TaskSupportSuite extends TaskSuite {
     @Test
     void pagesHaveEachMatchingTaskOnceWhateverItsKeyIs() throws SQLException {
         List<String> keys = List.of(
-                "a", "a ", "a  ", "a\t", "A", "ab", "a%", "a%b", "a_", "a!", "a!b", "a\\", "a\\b", "a'", "\u00e4",
-                "a\ud83d\ude00", "\u4e00".repeat(500));
+                "a",
+                "a ",
+                "a  ",
+                "a\t",
+                "A",
+                "ab",
+                "a%",
+                "a%b",
+                "a_",
+                "a!",
+                "a!b",
+                "a\\",
+                "a\\b",
+                "a'",
+                "\u00e4",
+                "a\ud83d\ude00",
+                "\u4e00".repeat(500));
         Connection connection = closeAfterTest(source.getConnection());
         for (String key : keys) {
             schedule(connection, key, "x", NEXT_MONTH);
@@ -185,7 +206,8 @@ abstract class TaskSupportSuite extends TaskSuite {
     @Test
     void theLongestPathsAndKeysAndLargePayloadsCanBeListed() throws SQLException {
         Random random = new Random(1); // text that does not compress
-        String key = random.ints(500, 0x4e00, 0x9000).mapToObj(Character::toString).collect(Collectors.joining());
+        String key =
+                random.ints(500, 0x4e00, 0x9000).mapToObj(Character::toString).collect(Collectors.joining());
         Connection connection = closeAfterTest(source.getConnection());
         for (String path : List.of("/" + key.substring(1), "/" + key.substring(251))) {
             outbox.schedule(connection, path, key, new byte[900_000], NEXT_MONTH);
@@ -240,7 +262,8 @@ abstract class TaskSupportSuite extends TaskSuite {
         timed.runNow(connection, queue, "k"); // keeps the relay from moving it
         OutboxRelay relay = closeAfterTest(timed.startRelay());
 
-        OutboxStatus status = awaitFast().until(relay::lastKnownStatus, Optional::isPresent).orElseThrow();
+        OutboxStatus status =
+                awaitFast().until(relay::lastKnownStatus, Optional::isPresent).orElseThrow();
         assertThat(status.oldest().orElseThrow()).isAfter(Instant.now().minus(Duration.ofHours(1)));
     }
 
@@ -252,19 +275,20 @@ abstract class TaskSupportSuite extends TaskSuite {
         List<Integer> steps = new CopyOnWriteArrayList<>();
         List<WorkQueueConsumer> consumers = new ArrayList<>();
         for (String path : paths) {
-            consumers.add(closeAfterTest(WorkQueue.on(client, path, DataCodec.bytes()).consume(item -> {
-                int step = item.value().length;
-                String next = paths.get(step % 2);
-                if (step % 3 == 0) {
-                    item.ack(); // the handler still counts as running
-                }
-                try (Connection connection = source.getConnection()) {
-                    if (step < 12) {
-                        timed.schedule(connection, next, "k", new byte[step + 1], PAST);
-                    }
-                }
-                steps.add(step);
-            })));
+            consumers.add(closeAfterTest(WorkQueue.on(client, path, DataCodec.bytes())
+                    .consume(item -> {
+                        int step = item.value().length;
+                        String next = paths.get(step % 2);
+                        if (step % 3 == 0) {
+                            item.ack(); // the handler still counts as running
+                        }
+                        try (Connection connection = source.getConnection()) {
+                            if (step < 12) {
+                                timed.schedule(connection, next, "k", new byte[step + 1], PAST);
+                            }
+                        }
+                        steps.add(step);
+                    })));
         }
         timed.schedule(closeAfterTest(source.getConnection()), queue, "k", new byte[1], PAST);
 
