@@ -13,6 +13,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.server.ResponseStatusException;
 
 @RestController
 class StockController {
@@ -30,6 +31,9 @@ class StockController {
 
     @PostMapping("/stock/{item}/take")
     void take(@PathVariable String item, @RequestParam(defaultValue = "1") int quantity) throws InterruptedException {
+        if (quantity < 1) {
+            throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "quantity must be at least 1");
+        }
         stock.take(item, quantity);
     }
 

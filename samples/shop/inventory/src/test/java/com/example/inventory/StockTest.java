@@ -19,11 +19,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
+import org.springframework.http.HttpStatus;
+import org.springframework.test.web.servlet.assertj.MockMvcTester;
+import org.springframework.web.context.WebApplicationContext;
 
 /** {@code @BatonTest} starts a server for the locks, and the application of {@code @SpringBootTest} uses it. */
 @BatonTest
@@ -65,6 +70,15 @@ class StockTest {
         }
         callers.shutdown();
         assertThat(quantityOf("tea")).isEqualTo(900);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "-500", "-2147483648", "2147483648", " ", "many"})
+    void anInvalidQuantityIsRejected(String quantity, @Autowired WebApplicationContext application) {
+        int before = quantityOf("tea");
+        assertThat(MockMvcTester.from(application).post().uri("/stock/tea/take").param("quantity", quantity))
+                .hasStatus(HttpStatus.BAD_REQUEST);
+        assertThat(quantityOf("tea")).isEqualTo(before);
     }
 
     @Test

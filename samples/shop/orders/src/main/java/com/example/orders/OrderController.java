@@ -18,6 +18,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientResponseException;
+import org.springframework.web.server.ResponseStatusException;
 
 @RestController
 class OrderController {
@@ -38,6 +39,12 @@ class OrderController {
     @PostMapping("/orders")
     @ResponseStatus(HttpStatus.CREATED)
     String create(@RequestParam String item, @RequestParam(defaultValue = "1") int quantity) {
+        if (item.isBlank()) {
+            throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "item must not be blank");
+        }
+        if (quantity < 1) {
+            throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "quantity must be at least 1");
+        }
         try {
             take(item, quantity);
         } catch (ResourceAccessException e) {

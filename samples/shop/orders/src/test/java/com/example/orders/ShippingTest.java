@@ -7,9 +7,14 @@ import dev.baton.spring.queue.QueueTemplate;
 import dev.baton.testing.BatonTest;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.http.HttpStatus;
 import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.test.web.servlet.assertj.MockMvcTester;
+import org.springframework.web.context.WebApplicationContext;
 
 /** {@code @BatonTest} starts a server, and this instance becomes the leader. */
 @BatonTest
@@ -33,6 +38,18 @@ class ShippingTest {
             assertThat(letter.attempts()).isEqualTo(3);
             assertThat(letter.lastError()).contains("there is no order unknown");
         });
+    }
+
+    /** No inventory is running, so a request that got as far as calling it would fail with another error. */
+    @ParameterizedTest
+    @CsvSource({"tea, 0", "tea, -500", "tea, 2147483648", "tea, ' '", "'', 1", "' ', 1"})
+    void anInvalidOrderIsRejected(String item, String quantity, @Autowired WebApplicationContext application) {
+        assertThat(MockMvcTester.from(application)
+                        .post()
+                        .uri("/orders")
+                        .param("item", item)
+                        .param("quantity", quantity))
+                .hasStatus(HttpStatus.BAD_REQUEST);
     }
 
     @Test
