@@ -16,6 +16,8 @@ baton:
   outbox:
     enabled: true # putAfterCommit adds an item if and only if its transaction commits
     initialize-schema: always
+orders:
+  payment-period: 15m # an order that is still unpaid after this time is closed
 management:
   endpoints:
     web:

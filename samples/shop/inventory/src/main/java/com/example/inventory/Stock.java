@@ -1,9 +1,11 @@
 package com.example.inventory;
 
 import dev.baton.spring.annotation.ClusterLock;
+import dev.baton.spring.annotation.QueueListener;
 import java.util.List;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The items in the warehouse. Each item has its own lock, so different items can change concurrently. */
@@ -20,6 +22,9 @@ class Stock {
     }
 
     record Item(String item, int quantity) {}
+
+    /** The payload that the orders service queues when it closes an unpaid order. */
+    record ClosedOrder(String id, String item, int quantity) {}
 
     /** Thrown when a request is rejected. The stock is unchanged. */
     static class RefusedException extends RuntimeException {
@@ -49,6 +54,25 @@ class Stock {
                     .params(available - quantity, item)
                     .update();
         });
+    }
+
+    @QueueListener("restocks")
+    @ClusterLock(name = "stock", key = "#order.item") // or a concurrent take could overwrite the new quantity
+    @Transactional
+    void restock(ClosedOrder order) {
+        if (order.quantity() < 1) {
+            throw new RefusedException("quantity must be at least 1");
+        }
+        // An order can arrive twice, so its id commits together with the new quantity.
+        int added = database.sql(
+                        "insert into restocks select :id where not exists (select 1 from restocks where order_id = :id)")
+                .param("id", order.id())
+                .update();
+        if (added == 1) {
+            database.sql("update stock set quantity = quantity + ? where item = ?")
+                    .params(order.quantity(), order.item())
+                    .update();
+        }
     }
 
     private int quantityOf(String item) {

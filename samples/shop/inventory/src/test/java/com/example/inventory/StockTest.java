@@ -8,6 +8,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.spring.annotation.CurrentLease;
+import dev.baton.spring.queue.QueueTemplate;
 import dev.baton.testing.BatonTest;
 import dev.baton.testing.TestEnsemble;
 import java.time.Duration;
@@ -79,6 +80,24 @@ class StockTest {
         assertThat(MockMvcTester.from(application).post().uri("/stock/tea/take").param("quantity", quantity))
                 .hasStatus(HttpStatus.BAD_REQUEST);
         assertThat(quantityOf("tea")).isEqualTo(before);
+    }
+
+    @Test
+    void aClosedOrderIsRestockedOnce(@Autowired QueueTemplate queues) throws InterruptedException {
+        int before = quantityOf("tea");
+        stock.take("tea", 5);
+        Stock.ClosedOrder order = new Stock.ClosedOrder("1", "tea", 5);
+        queues.put("restocks", order);
+        queues.put("restocks", order);
+        queues.deliverDue();
+        assertThat(quantityOf("tea")).isEqualTo(before);
+        assertThat(queues.queue("restocks").deadLetters()).isEmpty();
+    }
+
+    @Test
+    void aNegativeRestockIsRejected() {
+        assertThatThrownBy(() -> stock.restock(new Stock.ClosedOrder("2", "tea", -500)))
+                .isInstanceOf(Stock.RefusedException.class);
     }
 
     @Test

@@ -11,6 +11,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.bind.annotation.CrossOrigin;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.ResponseStatus;
@@ -26,19 +27,28 @@ class OrderController {
     private final TransactionTemplate transactions;
     private final RestClient inventory;
     private final QueueTemplate queues;
+    private final Payments payments;
 
     OrderController(
-            JdbcClient database, TransactionTemplate transactions, RestClient.Builder services, QueueTemplate queues) {
+            JdbcClient database,
+            TransactionTemplate transactions,
+            RestClient.Builder services,
+            QueueTemplate queues,
+            Payments payments) {
         this.queues = queues;
+        this.payments = payments;
         this.database = database;
         this.transactions = transactions;
         this.inventory = services.baseUrl("http://inventory").build();
     }
 
-    /** Takes the items from the stock, stores the order, and queues it for shipping. Returns the id of the order. */
+    /** Takes the items from the stock, stores the order, and queues it for shipping if it is paid. Returns its id. */
     @PostMapping("/orders")
     @ResponseStatus(HttpStatus.CREATED)
-    String create(@RequestParam String item, @RequestParam(defaultValue = "1") int quantity) {
+    String create(
+            @RequestParam String item,
+            @RequestParam(defaultValue = "1") int quantity,
+            @RequestParam(defaultValue = "false") boolean payLater) {
         if (item.isBlank()) {
             throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "item must not be blank");
         }
@@ -60,9 +70,20 @@ class OrderController {
             database.sql("insert into orders(id, item, quantity) values (?, ?, ?)")
                     .params(id, item, quantity)
                     .update();
-            queues.putAfterCommit("orders", new Warehouse.Order(id, item, quantity));
+            if (payLater) {
+                payments.awaitPayment(id);
+            } else {
+                queues.putAfterCommit("orders", new Warehouse.Order(id, item, quantity));
+            }
         });
         return id;
+    }
+
+    @PostMapping("/orders/{id}/pay")
+    void pay(@PathVariable String id) {
+        if (!payments.pay(id)) {
+            throw new ResponseStatusException(HttpStatus.CONFLICT, "the order is unknown, already paid or closed");
+        }
     }
 
     private void take(String item, int quantity) {

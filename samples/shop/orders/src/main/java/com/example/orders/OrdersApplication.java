@@ -1,5 +1,6 @@
 package com.example.orders;
 
+import java.time.Clock;
 import java.time.Duration;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -14,6 +15,12 @@ import org.springframework.web.client.RestClient;
 public class OrdersApplication {
     public static void main(String[] args) {
         SpringApplication.run(OrdersApplication.class, args);
+    }
+
+    /** A bean, so that a test can replace it. */
+    @Bean
+    Clock clock() {
+        return Clock.systemUTC();
     }
 
     /** Builds clients that find other services by name. The timeout aborts calls to an instance that was killed. */

@@ -22,7 +22,8 @@ class SalesReport {
     void update() {
         database.sql("""
                 merge into sales
-                using (select item, sum(quantity) as total from orders group by item) as sold on sales.item = sold.item
+                using (select item, sum(quantity) as total from orders where state = 'PAID' group by item) as sold
+                on sales.item = sold.item
                 when matched then update set quantity = sold.total
                 when not matched then insert (item, quantity) values (sold.item, sold.total)
                 """).update();
