@@ -96,7 +96,7 @@ final class Instance implements AutoCloseable {
 
     /** Returns whether a listener is working on a queue item. */
     boolean processes(String item) {
-        return state().path("consumers").path(0).path("items").toString().contains(item);
+        return state().path("consumers").findValues("items").toString().contains(item);
     }
 
     boolean leads() {
