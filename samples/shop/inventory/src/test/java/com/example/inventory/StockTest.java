@@ -8,6 +8,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.spring.annotation.CurrentLease;
+import dev.baton.spring.queue.QueueTemplate;
 import dev.baton.testing.BatonTest;
 import dev.baton.testing.TestEnsemble;
 import java.time.Duration;
@@ -19,11 +20,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
+import org.springframework.http.HttpStatus;
+import org.springframework.test.web.servlet.assertj.MockMvcTester;
+import org.springframework.web.context.WebApplicationContext;
 
 /** {@code @BatonTest} starts a server for the locks, and the application of {@code @SpringBootTest} uses it. */
 @BatonTest
@@ -65,6 +71,33 @@ class StockTest {
         }
         callers.shutdown();
         assertThat(quantityOf("tea")).isEqualTo(900);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "-500", "-2147483648", "2147483648", " ", "many"})
+    void anInvalidQuantityIsRejected(String quantity, @Autowired WebApplicationContext application) {
+        int before = quantityOf("tea");
+        assertThat(MockMvcTester.from(application).post().uri("/stock/tea/take").param("quantity", quantity))
+                .hasStatus(HttpStatus.BAD_REQUEST);
+        assertThat(quantityOf("tea")).isEqualTo(before);
+    }
+
+    @Test
+    void aClosedOrderIsRestockedOnce(@Autowired QueueTemplate queues) throws InterruptedException {
+        int before = quantityOf("tea");
+        stock.take("tea", 5);
+        Stock.ClosedOrder order = new Stock.ClosedOrder("1", "tea", 5);
+        queues.put("restocks", order);
+        queues.put("restocks", order);
+        queues.deliverDue();
+        assertThat(quantityOf("tea")).isEqualTo(before);
+        assertThat(queues.queue("restocks").deadLetters()).isEmpty();
+    }
+
+    @Test
+    void aNegativeRestockIsRejected() {
+        assertThatThrownBy(() -> stock.restock(new Stock.ClosedOrder("2", "tea", -500)))
+                .isInstanceOf(Stock.RefusedException.class);
     }
 
     @Test
