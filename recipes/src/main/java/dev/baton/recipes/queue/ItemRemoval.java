@@ -36,7 +36,7 @@ final class ItemRemoval {
         CompletableFuture<List<ItemNote>> notes = layout.listNotesOf(ZnodePath.name(item));
         // Ignore a failure to delete the item's metadata znodes, because a later cleanup removes them.
         return Futures.unwrapFailures(removal.thenCompose(removed -> removed
-                ? notes.thenCompose(layout::delete).handle((done, error) -> true)
+                ? notes.thenCompose(found -> layout.delete(client, found)).handle((done, error) -> true)
                 : CompletableFuture.completedFuture(false)));
     }
 

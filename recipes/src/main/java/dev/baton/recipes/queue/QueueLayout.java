@@ -140,10 +140,10 @@ final class QueueLayout {
     }
 
     /** Deletes the znodes of the given {@code ItemNote}s, ignoring those that another client has already deleted. */
-    CompletableFuture<Void> delete(List<ItemNote> notes) {
+    CompletableFuture<Void> delete(BatonClient view, List<ItemNote> notes) {
         return Batches.forEach(
                 notes,
-                note -> client.deleteAsync(pathOf(note))
+                note -> view.deleteAsync(pathOf(note))
                         .exceptionally(error -> Failures.ignoring(NoNodeException.class, error)));
     }
 
@@ -157,7 +157,8 @@ final class QueueLayout {
         return listNotes()
                 .thenCompose(notes -> list(client, path).thenCompose(queue -> {
                     Predicate<ItemNote> current = isOfAnItemIn(queue);
-                    return delete(notes.stream().filter(current.negate()).toList());
+                    return delete(
+                            client, notes.stream().filter(current.negate()).toList());
                 }));
     }
 
@@ -187,13 +188,12 @@ final class QueueLayout {
 
     /** Pauses the queue, and returns whether it was running. */
     CompletableFuture<Boolean> pause(BatonClient view) {
-        parentIsMissing(); // nothing else would notice if an operator has deleted it
         return collisions
                 .checkTake()
                 .thenCompose(done -> findClaimPath(view))
                 // A tool may not be configured with the claim path, and must not create the default one beside it.
-                .thenCompose(
-                        claims -> claims.equals(claimPath) ? ensureParents() : CompletableFuture.completedFuture(null))
+                .thenCompose(claims ->
+                        claims.equals(claimPath) ? createMissing(view) : CompletableFuture.completedFuture(null))
                 .thenCompose(done -> view.createAsync(pausedPath, new byte[0], VISIBLE))
                 .handle((created, error) -> isApplied(error, NodeExistsException.class));
     }
@@ -213,7 +213,7 @@ final class QueueLayout {
     /** Creates the parent znodes for claims, item metadata and waiting consumers, unless they are known to exist. */
     CompletableFuture<Void> ensureParents() {
         if (created == null || created.isCompletedExceptionally()) {
-            created = createMissing();
+            created = createMissing(client);
         }
         return created;
     }
@@ -229,10 +229,10 @@ final class QueueLayout {
      * Creates the missing parents. It reads first and then uses a single transaction, because all consumers of a new
      * queue get here at the same time.
      */
-    private CompletableFuture<Void> createMissing() {
-        return client.existsAsync(claimPath)
-                .thenCombine(list(client, statePath), (claims, state) -> {
-                    Transaction missing = client.transaction();
+    private CompletableFuture<Void> createMissing(BatonClient view) {
+        return view.existsAsync(claimPath)
+                .thenCombine(list(view, statePath), (claims, state) -> {
+                    Transaction missing = view.transaction();
                     missing = claims.isPresent() ? missing : missing.create(claimPath, new byte[0]);
                     missing = state.isPresent() ? missing : missing.create(statePath, describe());
                     List<String> children = new ArrayList<>(STATE_CHILDREN);
@@ -244,17 +244,19 @@ final class QueueLayout {
                 })
                 .thenCompose(missing -> missing.size() == 0
                         ? CompletableFuture.<Void>completedFuture(null)
-                        : missing.commitAsync().thenRun(() -> {}).exceptionallyCompose(this::creationFailed));
+                        : missing.commitAsync()
+                                .thenRun(() -> {})
+                                .exceptionallyCompose(error -> creationFailed(view, error)));
     }
 
-    private CompletableFuture<Void> creationFailed(Throwable wrapped) {
+    private CompletableFuture<Void> creationFailed(BatonClient view, Throwable wrapped) {
         Throwable error = CallbackFuture.unwrapped(wrapped);
         if (error instanceof NoNodeException) {
-            return Requests.ensureExists(client, claimPath, new byte[0], PARENT)
-                    .thenCompose(done -> Requests.ensureExists(client, statePath, describe(), PARENT))
-                    .thenCompose(done -> createMissing());
+            return Requests.ensureExists(view, claimPath, new byte[0], PARENT)
+                    .thenCompose(done -> Requests.ensureExists(view, statePath, describe(), PARENT))
+                    .thenCompose(done -> createMissing(view));
         }
-        return error instanceof NodeExistsException ? createMissing() : CompletableFuture.failedFuture(error);
+        return error instanceof NodeExistsException ? createMissing(view) : CompletableFuture.failedFuture(error);
     }
 
     /**

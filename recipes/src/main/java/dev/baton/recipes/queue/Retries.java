@@ -105,7 +105,7 @@ final class Retries<T> {
     CompletableFuture<Integer> retryNow(BatonClient view) {
         return QueueListing.read(view, layout).thenCompose(listing -> {
             List<ItemNote> backoffs = listing.backoffs(clock.nowMillis());
-            return layout.delete(backoffs).thenApply(done -> backoffs.size());
+            return layout.delete(view, backoffs).thenApply(done -> backoffs.size());
         });
     }
 }

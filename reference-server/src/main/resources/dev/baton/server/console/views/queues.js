@@ -68,8 +68,14 @@ export function View({ answer }) {
 
 const age = (queue) => (queue.oldest ? Math.max(0, Date.now() - Date.parse(queue.oldest)) : 0);
 
-const consumers = ({ claimed, idleConsumers: idle, oldest }) =>
-  claimed + idle > 0 ? `${number(claimed)} busy, ${number(idle)} idle` : badge('None', oldest ? 'warning' : 'quiet');
+function consumers({ claimed, idleConsumers: idle, oldest, paused }) {
+  if (paused) {
+    return badge('Paused', 'warning');
+  }
+  return claimed + idle > 0
+    ? `${number(claimed)} busy, ${number(idle)} idle`
+    : badge('None', oldest ? 'warning' : 'quiet');
+}
 
 function DeadLetters({ queue }) {
   const { state, update } = usePage();
