@@ -177,6 +177,11 @@ sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect {
         return Expression.of("queue_path = ?", queue);
     }
 
+    /** Returns what must follow the table's name for a search by key to use that index well. */
+    default String keyIndexHint() {
+        return "";
+    }
+
     /** Returns a task's key as that index sorts it. */
     default String taskKey() {
         return "task_key";

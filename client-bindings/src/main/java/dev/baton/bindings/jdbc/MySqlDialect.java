@@ -191,6 +191,12 @@ final class MySqlDialect implements Dialect {
                 + columns.stream().map(name -> name + " = VALUES(" + name + ")").collect(joining(", "));
     }
 
+    /** Otherwise MariaDB reads a queue's keys from the first one on, also for a late page. */
+    @Override
+    public String keyIndexHint() {
+        return " FORCE INDEX (by_key)";
+    }
+
     @Override
     public void lockTask(Connection connection, Table table, String into, Object[] placeholder) throws SQLException {
         table.execute(connection, "INSERT" + into + " ON DUPLICATE KEY UPDATE id = id", placeholder);

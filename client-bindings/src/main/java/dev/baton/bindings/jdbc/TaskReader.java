@@ -15,7 +15,7 @@ record TaskReader(TaskTable tasks) {
     private record Row(byte[] id, long dueMillis, WaitingTask<byte[]> task) {}
 
     Optional<WaitingTask<byte[]>> find(Connection connection, String queue, String key) throws SQLException {
-        return select(connection, Expression.of("id = ?", (Object) tasks.idOf(queue, key)), "").stream()
+        return select(connection, "", Expression.of("id = ?", (Object) tasks.idOf(queue, key)), "").stream()
                 .map(Row::task)
                 .findFirst();
     }
@@ -35,8 +35,9 @@ record TaskReader(TaskTable tasks) {
             // Keys tie too: delayed items have none, and MySQL ignores trailing spaces when it sorts.
             where = where.and(Expression.of(sorted + " >= ? AND (" + sorted + " > ? OR id > ?)", value, value, id));
         }
+        String hint = query.keyPrefix == null ? "" : dialect.keyIndexHint();
         // The additional row tells whether there is another page.
-        List<Row> rows = select(connection, where, " ORDER BY " + sorted + ", id LIMIT " + (query.limit + 1));
+        List<Row> rows = select(connection, hint, where, " ORDER BY " + sorted + ", id LIMIT " + (query.limit + 1));
         Optional<String> next = rows.size() <= query.limit
                 ? Optional.empty()
                 : Optional.of(rows.get(query.limit - 1))
@@ -61,10 +62,10 @@ record TaskReader(TaskTable tasks) {
         return Expression.of("chroot = ?", tasks.outbox().chroot());
     }
 
-    private List<Row> select(Connection connection, Expression where, String order) throws SQLException {
+    private List<Row> select(Connection connection, String hint, Expression where, String order) throws SQLException {
         Table table = tasks.tableOfCaller();
-        String sql =
-                "SELECT id, task_key, due_at, rounding_nanos, payload FROM " + table + " WHERE " + where.sql() + order;
+        String sql = "SELECT id, task_key, due_at, rounding_nanos, payload FROM " + table + hint + " WHERE "
+                + where.sql() + order;
         return table.query(
                 connection, sql, TaskReader::readRow, where.parameters().toArray());
     }

@@ -4,6 +4,6 @@
 
 ALTER TABLE baton_outbox_tasks ADD COLUMN rounding_nanos INT;
 
-CREATE INDEX by_key ON baton_outbox_tasks (queue_path(250), task_key);
+CREATE INDEX by_key ON baton_outbox_tasks (queue_path(250), task_key, id);
 
 ALTER TABLE baton_outbox ADD COLUMN task_key VARCHAR(500);

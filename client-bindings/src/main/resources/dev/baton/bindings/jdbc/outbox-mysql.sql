@@ -23,5 +23,5 @@ CREATE TABLE IF NOT EXISTS baton_outbox_tasks (
     due_at BIGINT NOT NULL,
     rounding_nanos INT,
     INDEX (due_at),
-    INDEX by_key (queue_path(250), task_key)
+    INDEX by_key (queue_path(250), task_key, id)
 ) ENGINE = InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;

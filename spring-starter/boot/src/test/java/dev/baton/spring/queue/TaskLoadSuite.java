@@ -239,9 +239,17 @@ abstract class TaskLoadSuite extends TaskSupportSuite {
         assertThat(read).isLessThan(20_000); // PostgreSQL may still be reporting the calls above
 
         outbox.schedule(connection, queue + "-small", "order-1", new byte[0], NEXT_MONTH);
+        if (url.startsWith("jdbc:postgresql:")) {
+            database.execute("analyze baton_outbox_tasks"); // as autovacuum does within a minute
+        }
+        String farCursor = instance.listTasks(connection, queue, TaskQuery.byKeyPrefix("order-9"))
+                .next()
+                .orElseThrow();
         before = rowsRead();
         for (int i = 0; i < 20; i++) { // a driver and a database change their plans for a statement that is repeated
             assertThat(instance.findTask(connection, queue, "order-" + i)).isEmpty(); // fill() has other ids
+            instance.listTasks(
+                    connection, queue, TaskQuery.byKeyPrefix("order-").after(farCursor));
             for (String prefix : List.of("", "order-", "order-5", "order-77777" + i % 10, "none")) {
                 TaskQuery query = TaskQuery.byKeyPrefix(prefix).withLimit(10);
                 for (String path : List.of(queue, queue + "-small")) {
@@ -256,7 +264,7 @@ abstract class TaskLoadSuite extends TaskSupportSuite {
         connection.close(); // PostgreSQL reports the rows of a session when it ends
         long earlier = before;
         read = awaitFast().until(() -> rowsRead() - earlier, rows -> rows > 1_000);
-        System.out.println(read + " rows were read for 20 lookups and 260 pages");
+        System.out.println(read + " rows were read for the lookups and the pages");
         assertThat(read).isLessThan(50_000);
     }
 
