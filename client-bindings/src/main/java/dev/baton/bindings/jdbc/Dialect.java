@@ -187,6 +187,11 @@ sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect {
         return "task_key";
     }
 
+    /** Returns the condition for the tasks whose keys begin with exactly this text, which is not empty. */
+    default Expression hasKeyPrefix(String prefix) {
+        return Expression.of(taskKey() + " LIKE ? ESCAPE '!'", prefix.replaceAll("[!%_]", "!$0") + "%");
+    }
+
     /** Locks the key of a task. If it has no row, this inserts the placeholder, whose first value is the id. */
     void lockTask(Connection connection, Table table, String into, Object[] placeholder) throws SQLException;
 }

@@ -197,6 +197,21 @@ final class MySqlDialect implements Dialect {
         return " FORCE INDEX (by_key)";
     }
 
+    /**
+     * Names the range itself. The one that the server derives from LIKE misses the keys in which a control character or
+     * an emoji follows the prefix. A key sorts as if it were padded with spaces, so the prefix is not the lowest one.
+     */
+    @Override
+    public Expression hasKeyPrefix(String prefix) {
+        int room = JdbcOutbox.TEXT_COLUMN_LENGTH - prefix.length();
+        String highest = prefix + Character.toString(Character.MAX_CODE_POINT).repeat(room);
+        return Expression.of(
+                "task_key BETWEEN ? AND ? AND LOCATE(?, task_key) = 1",
+                room == 0 ? prefix : prefix + '\0',
+                highest,
+                prefix);
+    }
+
     @Override
     public void lockTask(Connection connection, Table table, String into, Object[] placeholder) throws SQLException {
         table.execute(connection, "INSERT" + into + " ON DUPLICATE KEY UPDATE id = id", placeholder);

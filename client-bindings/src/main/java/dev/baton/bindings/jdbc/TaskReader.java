@@ -28,8 +28,7 @@ record TaskReader(TaskTable tasks) {
             where = where.and(DueTime.of(query.from).orLater())
                     .and(DueTime.of(query.until).orEarlier());
         } else if (!query.keyPrefix.isEmpty()) {
-            String pattern = query.keyPrefix.replaceAll("[!%_]", "!$0") + "%";
-            where = where.and(Expression.of(sorted + " LIKE ? ESCAPE '!'", pattern));
+            where = where.and(dialect.hasKeyPrefix(query.keyPrefix));
         }
         if (query.position instanceof TaskQuery.Position(Object value, byte[] id)) {
             // Keys tie too: delayed items have none, and MySQL ignores trailing spaces when it sorts.
