@@ -105,7 +105,7 @@ public final class OutboxRelay implements AutoCloseable {
      * @throws AssertionError after the timeout. It names the unfinished items and their errors
      */
     public void deliverDue(Duration timeout, WorkQueueConsumer... consumers) {
-        DueWork.await(timeout, List.of(consumers), this::pollIfUndelivered);
+        DueWork.assertFinished(timeout, List.of(consumers), this::pollIfUndelivered);
     }
 
     private List<String> pollIfUndelivered() {

@@ -26,7 +26,8 @@ public final class DueWork {
      * @param upstream speeds up the delivery of the work that has not reached its queue yet, and describes that work
      * @throws AssertionError after the timeout or an interrupt. It names the unfinished items and their errors
      */
-    public static void await(Duration timeout, List<WorkQueueConsumer> consumers, Supplier<List<String>> upstream) {
+    public static void assertFinished(
+            Duration timeout, List<WorkQueueConsumer> consumers, Supplier<List<String>> upstream) {
         long timeoutNanos = RecipeContext.nanos(Arguments.positive(timeout));
         long startNanos = System.nanoTime();
         while (true) {

@@ -219,10 +219,16 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     /**
-     * Like {@link #putAsync(Object)}, for an item from an outbox.
+     * Like {@link #put(Object)}, for an item from an outbox.
      *
      * @param key see {@link WorkItem#key()}; empty if there is none
      */
+    @InternalApi
+    public String relay(T item, String traceContext, String key) {
+        return context.awaitWrite("put", path, () -> relayAsync(item, traceContext, key));
+    }
+
+    /** Asynchronous version of {@link #relay}. */
     @InternalApi
     @CheckReturnValue
     public CompletableFuture<String> relayAsync(T item, String traceContext, String key) {

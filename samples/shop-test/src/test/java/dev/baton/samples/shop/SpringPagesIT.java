@@ -67,24 +67,22 @@ class SpringPagesIT {
                 .exists();
     }
 
-    /** The setup is that of the guide to queues. The pages leave the imports and the service's fields to the reader. */
+    /** The setup is that of the guide to queues. The guide to tasks leaves the service's class to the reader. */
     @Test
     void theTestWithAClockPasses() throws IOException, InterruptedException {
         String queues = Files.readString(DOCS.resolve("spring/queues.md"));
         Path project = create(queues.substring(0, queues.indexOf("Create a table of your own")), "main", TEST_STARTER);
-        String imports = """
-                package inventory;
-                import dev.baton.spring.queue.QueueTemplate;
-                import java.time.*;
-                import org.springframework.context.annotation.*;
-                import org.springframework.jdbc.core.simple.JdbcClient;
-                """;
         write(
                 project.resolve("src/main/resources/schema.sql"),
                 "create table purchases (id varchar(9) primary key, state varchar(9), deadline timestamp);");
         write(
                 project.resolve("src/main/java/inventory/Purchases.java"),
-                imports + """
+                """
+                package inventory;
+                import dev.baton.spring.queue.QueueTemplate;
+                import java.time.*;
+                import org.springframework.context.annotation.*;
+                import org.springframework.jdbc.core.simple.JdbcClient;
                 import dev.baton.spring.annotation.QueueListener;
                 import java.sql.Timestamp;
                 import org.springframework.beans.factory.annotation.Autowired;
@@ -106,13 +104,7 @@ class SpringPagesIT {
                 .group();
         write(
                 project.resolve("src/test/java/inventory/UnpaidOrderTest.java"),
-                imports + """
-                import static org.assertj.core.api.Assertions.assertThat;
-                import dev.baton.testing.*;
-                import org.junit.jupiter.api.Test;
-                import org.springframework.beans.factory.annotation.Autowired;
-                import org.springframework.boot.test.context.*;
-                """ + blocks(section, "java").get(0));
+                "package inventory;\n" + blocks(section, "java").get(0));
 
         Shop.build(folder, project);
 

@@ -269,7 +269,7 @@ public class QueueTemplate {
         }
         List<WorkQueueConsumer> consumers = beans.getBean(QueueListeners.class).consumers();
         if (outbox == null) {
-            DueWork.await(timeout, consumers, List::of);
+            DueWork.assertFinished(timeout, consumers, List::of);
         } else {
             outbox.deliverDue(timeout, consumers);
         }

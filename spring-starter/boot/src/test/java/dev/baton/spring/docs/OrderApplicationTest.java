@@ -10,7 +10,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 
 /** Runs the example with Spring Boot in {@code docs/spring/testing.md}. */
 @SpringBootTest
-@BatonTest
+@BatonTest(scope = BatonTest.Scope.RUN)
 class OrderApplicationTest {
     @Test
     void seesTheOrdersOfTheTest(@Autowired BatonClient ofApplication, BatonClient ofTest) {

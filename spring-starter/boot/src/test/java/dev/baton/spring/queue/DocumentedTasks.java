@@ -22,7 +22,7 @@ public class DocumentedTasks {
 
     record Customer(String cron, String zone, Timestamp nextReport) {}
 
-    DocumentedTasks(JdbcClient database, QueueTemplate queues, Clock clock) {
+    protected DocumentedTasks(JdbcClient database, QueueTemplate queues, Clock clock) {
         this.clock = clock;
         this.database = database;
         this.queues = queues;
