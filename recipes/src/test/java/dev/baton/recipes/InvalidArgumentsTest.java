@@ -110,6 +110,8 @@ class InvalidArgumentsTest {
             "newPayload",
             "chroot",
             "LockOwner.of",
+            "WorkQueue.relay",
+            "WorkQueue.relayAsync",
             "LoadBalancingPolicy.sticky",
             "LoadBalancingPolicy.zoneAware");
 
