@@ -94,6 +94,7 @@ class MetadataTest {
             Map.entry("baton.fence.retention", "7m"),
             Map.entry("baton.fence.transaction-managers", "orders"),
             Map.entry("baton.outbox.enabled", "true"),
+            Map.entry("baton.outbox.clock", "testClock"),
             Map.entry("baton.outbox.initialize-schema", "always"),
             Map.entry("baton.outbox.table-name", "outbox"),
             Map.entry("baton.outbox.poll-interval", "7s"),
