@@ -35,6 +35,8 @@ import java.util.function.Supplier;
 final class ItemDispatcher<T> {
     private static final SafeLogger LOG = SafeLogger.of(WorkQueue.class);
 
+    final WorkQueue<T> queue;
+
     private final RecipeContext context;
     private final QueueLayout layout;
     private final DataCodec<T> codec;
@@ -57,6 +59,7 @@ final class ItemDispatcher<T> {
     }
 
     ItemDispatcher(
+            WorkQueue<T> queue,
             RecipeContext context,
             QueueLayout layout,
             DataCodec<T> codec,
@@ -64,6 +67,7 @@ final class ItemDispatcher<T> {
             QueueClock clock,
             QueueWriter writer,
             DeadLetterStore<T> deadLetters) {
+        this.queue = queue;
         this.context = context;
         this.layout = layout;
         this.codec = codec;

@@ -104,7 +104,7 @@ public final class WorkQueue<T> implements AutoCloseable {
         this.finder = new ItemFinder(this.client, path);
         this.deadLetters = new DeadLetterStore<>(context, layout, codec, writer, options.maxDeadLetters());
         this.retries = new Retries<>(layout, codec, clock);
-        this.dispatcher = new ItemDispatcher<>(context, layout, codec, options, clock, writer, deadLetters);
+        this.dispatcher = new ItemDispatcher<>(this, context, layout, codec, options, clock, writer, deadLetters);
     }
 
     /** Returns the queue at a path, with {@link WorkQueueOptions#DEFAULT}. Sends no request. */
@@ -158,7 +158,7 @@ public final class WorkQueue<T> implements AutoCloseable {
         if (dispatcher.isClosed()) {
             throw WaitingCalls.closedError(path);
         }
-        return new WorkQueueConsumer(context, this, path, options, dispatcher, concurrency, handler).start();
+        return new WorkQueueConsumer(context, path, options, dispatcher, concurrency, handler).start();
     }
 
     /**

@@ -73,13 +73,12 @@ public final class WorkQueueConsumer implements AutoCloseable {
 
     <T> WorkQueueConsumer(
             RecipeContext context,
-            WorkQueue<T> queue,
             String path,
             WorkQueueOptions<?> options,
             ItemDispatcher<T> source,
             int concurrency,
             ItemHandler<T> handler) {
-        this.queue = queue;
+        this.queue = source.queue;
         this.context = context;
         this.client = context.client();
         this.path = path;
