@@ -39,8 +39,10 @@ public final class DueWork {
                 return;
             }
             if (System.nanoTime() - startNanos > timeoutNanos) {
-                throw new AssertionError("due work is still unfinished after " + Durations.format(timeout) + ":"
-                        + describe(consumers, undelivered));
+                throw new AssertionError(
+                        "due work is still unfinished after " + Durations.format(timeout) + ":"
+                                + describe(consumers, undelivered)
+                                + "\nIf a handler keeps scheduling its task again, check that the outbox follows the handler's clock.");
             }
             try {
                 Thread.sleep(CHECK_MILLIS);

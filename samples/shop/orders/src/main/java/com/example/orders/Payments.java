@@ -6,6 +6,7 @@ import java.sql.Timestamp;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -33,7 +34,7 @@ class Payments {
 
     @Transactional
     void awaitPayment(String id) {
-        Instant deadline = clock.instant().plus(period);
+        Instant deadline = clock.instant().plus(period).truncatedTo(ChronoUnit.SECONDS); // the column could round it up
         database.sql("update orders set state = 'UNPAID', deadline = ? where id = ?")
                 .params(Timestamp.from(deadline), id)
                 .update();

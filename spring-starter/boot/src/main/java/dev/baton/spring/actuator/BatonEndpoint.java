@@ -31,18 +31,18 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.Access;
-import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
  * Actuator endpoint that shows the locks, elections and jobs of this instance. Job state is read from the servers, with
  * a timeout of one second for all jobs together. Everything else is local state.
  *
  * <p>The endpoint is read-only by default. {@code management.endpoint.baton.access=unrestricted} enables the operations
- * on jobs, queues and tasks. Finding and listing tasks count as such operations, because keys and payloads name customers.
+ * on jobs, queues and tasks. A bad request gets a 400 with its {@code error}. Finding and listing tasks count as such operations, because keys and payloads name customers.
  */
 @Endpoint(id = "baton", defaultAccess = Access.READ_ONLY)
 public final class BatonEndpoint {
@@ -108,22 +108,22 @@ public final class BatonEndpoint {
      */
     @WriteOperation
     @RegisterReflectionForBinding(JobRun.class)
-    public Map<String, Object> operate(@Selector String kind, @Selector String name, @Selector String action) {
+    public Object operate(@Selector String kind, @Selector String name, @Selector String action) {
         if (!kind.equals("jobs")) {
-            throw invalid("unknown kind '" + kind + "'; expected jobs. For tasks and queues, post to KIND/ACTION");
+            return badRequest("unknown kind '" + kind + "'; expected jobs. For tasks and queues, post to KIND/ACTION");
         }
         JobControl job;
         try {
             job = new BatonJobRegistry(recipes).get(name);
         } catch (IllegalArgumentException e) {
-            throw invalid(String.valueOf(e.getMessage()));
+            return badRequest(String.valueOf(e.getMessage()));
         }
         return switch (action) {
             case "run" -> Map.of("path", job.path(), "accepted", job.runNow());
             case "cancel" -> Map.of("path", job.path(), "accepted", job.cancel());
             case "pause" -> describe(job.pause());
             case "resume" -> describe(job.resume());
-            default -> throw invalid("unknown action '" + action + "'; expected run, cancel, pause or resume");
+            default -> badRequest("unknown action '" + action + "'; expected run, cancel, pause or resume");
         };
     }
 
@@ -133,11 +133,10 @@ public final class BatonEndpoint {
      * @param kind {@code tasks}
      */
     @ReadOperation
-    public Map<String, Object> count(@Selector String kind) {
-        if (!kind.equals("tasks")) {
-            throw invalid("unknown kind '" + kind + "'; expected tasks");
-        }
-        return withQueues(operations -> Map.of("tasks", operations.queues().countTasks()));
+    public Object count(@Selector String kind) {
+        return kind.equals("tasks")
+                ? withQueues(operations -> Map.of("tasks", operations.queues().countTasks()))
+                : badRequest("unknown kind '" + kind + "'; expected tasks");
     }
 
     /**
@@ -148,10 +147,10 @@ public final class BatonEndpoint {
      */
     @WriteOperation
     @SuppressWarnings("deprecation") // Spring Boot 3 knows no other annotation for an optional parameter
-    public Map<String, Object> operateOnQueue(
+    public Object operateOnQueue(
             @Selector String kind,
             @Selector String action,
-            String queue,
+            @org.springframework.lang.Nullable String queue,
             @org.springframework.lang.Nullable String key,
             @org.springframework.lang.Nullable String prefix,
             @org.springframework.lang.Nullable String from,
@@ -163,22 +162,23 @@ public final class BatonEndpoint {
         var request = new QueueOperations.Request(queue, key, prefix, from, until, after, limit, payload, dueAt);
         return withQueues(operations -> switch (kind) {
             case "tasks" -> operations.onTasks(action, request);
-            case "queues" -> operations.onQueue(action, queue);
-            default -> throw invalid("unknown kind '" + kind + "'; expected tasks or queues");
+            case "queues" -> operations.onQueue(action, request);
+            default -> badRequest("unknown kind '" + kind + "'; expected tasks or queues");
         });
     }
 
-    private Map<String, Object> withQueues(Function<QueueOperations, Map<String, Object>> operation) {
+    private Object withQueues(Function<QueueOperations, Object> operation) {
         List<String> consumed = all(WorkQueueConsumer.class, WorkQueueConsumer::path);
         try {
             return operation.apply(new QueueOperations(queues.getObject(), consumed));
         } catch (IllegalArgumentException | IllegalStateException e) {
-            throw invalid(String.valueOf(e.getMessage()));
+            return badRequest(String.valueOf(e.getMessage()));
         }
     }
 
-    private static InvalidEndpointRequestException invalid(String message) {
-        return new InvalidEndpointRequestException(message, message);
+    /** By default, Spring Boot would leave the message of an exception out of the response. */
+    private static WebEndpointResponse<Map<String, String>> badRequest(String message) {
+        return new WebEndpointResponse<>(Map.of("error", message), WebEndpointResponse.STATUS_BAD_REQUEST);
     }
 
     private <T, R> List<R> all(Class<T> type, Function<T, R> description) {

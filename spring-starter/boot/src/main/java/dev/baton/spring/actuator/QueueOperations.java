@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 record QueueOperations(QueueTemplate queues, List<String> consumed) {
     /** The fields of a request's body. */
     record Request(
-            String queue,
+            @Nullable String queue,
             @Nullable String key,
             @Nullable String prefix,
             @Nullable String from,
@@ -33,10 +33,27 @@ record QueueOperations(QueueTemplate queues, List<String> consumed) {
             @Nullable String after,
             @Nullable Integer limit,
             @Nullable String payload,
-            @Nullable String dueAt) {}
+            @Nullable String dueAt) {
+        /** Refuses the fields that an action would ignore, such as a key that is meant to narrow it. */
+        void allowOnly(String... fields) {
+            List<String> names = List.of("key", "prefix", "from", "until", "after", "limit", "payload", "dueAt");
+            List<@Nullable Object> values = Arrays.asList(key, prefix, from, until, after, limit, payload, dueAt);
+            for (int i = 0; i < names.size(); i++) {
+                if (values.get(i) != null && !List.of(fields).contains(names.get(i))) {
+                    throw new IllegalArgumentException("this action takes no " + names.get(i) + ", but only queue"
+                            + (fields.length == 0 ? "" : ", " + String.join(", ", fields)));
+                }
+            }
+        }
+    }
 
     Map<String, Object> onTasks(String action, Request request) {
-        String queue = request.queue();
+        String queue = required("queue", request.queue());
+        switch (action) {
+            case "list" -> request.allowOnly("prefix", "from", "until", "after", "limit");
+            case "schedule-if-absent" -> request.allowOnly("key", "payload", "dueAt");
+            default -> request.allowOnly("key");
+        }
         return switch (action) {
             case "find" ->
                 queues.findTask(queue, required("key", request.key()), byte[].class)
@@ -57,11 +74,14 @@ record QueueOperations(QueueTemplate queues, List<String> consumed) {
         };
     }
 
-    Map<String, Object> onQueue(String action, String name) {
-        WorkQueue<byte[]> queue = queues.queue(name);
+    Map<String, Object> onQueue(String action, Request request) {
+        request.allowOnly();
+        WorkQueue<byte[]> queue = queues.queueWithoutMeters(required("queue", request.queue()));
+        QueueStatus status = queue.status();
+        requireInUse(status);
         return switch (action) {
-            case "status" -> describe(queue.status());
-            case "pause" -> accepted(requireInUse(queue).pause());
+            case "status" -> describe(status);
+            case "pause" -> accepted(queue.pause());
             case "resume" -> accepted(queue.resume());
             case "retry-now" -> Map.of("count", queue.retryNow());
             case "retrying" ->
@@ -76,16 +96,14 @@ record QueueOperations(QueueTemplate queues, List<String> consumed) {
         };
     }
 
-    /** A pause would create a queue with a mistyped name, and report success while the real one keeps running. */
-    private WorkQueue<byte[]> requireInUse(WorkQueue<byte[]> queue) {
-        QueueStatus status = queue.status();
+    /** With a mistyped name, a queue would look healthy, and a pause would succeed while the real one keeps running. */
+    private void requireInUse(QueueStatus status) {
         if (!consumed.contains(status.path())
                 && !status.paused()
                 && status.depth() + status.idleConsumers() + status.deadLetters() == 0) {
             throw new IllegalArgumentException("the queue " + status.path()
                     + " has neither items nor consumers; this instance consumes " + consumed);
         }
-        return queue;
     }
 
     private static TaskQuery queryOf(Request request) {

@@ -4,6 +4,7 @@ import dev.baton.bindings.jdbc.TaskPage;
 import dev.baton.bindings.jdbc.TaskQuery;
 import dev.baton.bindings.jdbc.WaitingTask;
 import dev.baton.client.DataCodec;
+import dev.baton.data.InternalApi;
 import dev.baton.recipes.queue.DueWork;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueConsumer;
@@ -257,7 +258,7 @@ public class QueueTemplate {
      * For tests: delivers everything that is due by the clock that {@code baton.outbox.clock} names, and waits until this
      * application's listeners have finished their items, including the tasks that they schedule for now. An item is
      * finished once it is acknowledged or a dead letter, so this waits for retries, which follow the real time. It does not
-     * wait for the items of a paused queue.
+     * wait for the items of a paused queue, or of one without a listener in this application.
      *
      * @throws AssertionError after the timeout. It names the unfinished items and their errors
      * @throws IllegalStateException in a transaction, whose tasks nobody else can see
@@ -299,5 +300,11 @@ public class QueueTemplate {
      */
     public WorkQueue<byte[]> queue(String queue) {
         return queues.raw(queue);
+    }
+
+    /** Like {@link #queue}, for a name that an operator may have mistyped. */
+    @InternalApi
+    public WorkQueue<byte[]> queueWithoutMeters(String queue) {
+        return queues.untracked(queue);
     }
 }

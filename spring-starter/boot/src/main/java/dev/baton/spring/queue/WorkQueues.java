@@ -108,16 +108,21 @@ final class WorkQueues {
         if (found != null) {
             return found;
         }
-        WorkQueue<byte[]> created = WorkQueue.on(
-                client(),
-                path,
-                DataCodec.bytes(),
-                WorkQueueOptions.DEFAULT.withTraceContext(() -> Objects.requireNonNullElse(traceOfPut.get(), "")));
+        WorkQueue<byte[]> created = untracked(path);
         boolean tracked = listened.contains(path) || known.size() - listened.size() < KNOWN_QUEUES_MAX;
         if (tracked && known.putIfAbsent(path, created) == null) {
             observers.forEach(observer -> observer.accept(path, created));
         }
         return created;
+    }
+
+    /** Returns a new queue object for producers and operators, which gets no meters. */
+    WorkQueue<byte[]> untracked(String queue) {
+        return WorkQueue.on(
+                client(),
+                pathOf(queue),
+                DataCodec.bytes(),
+                WorkQueueOptions.DEFAULT.withTraceContext(() -> Objects.requireNonNullElse(traceOfPut.get(), "")));
     }
 
     /** Registers the meters of a queue. */

@@ -1,8 +1,8 @@
 package dev.baton.spring.actuator;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
+import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
@@ -43,11 +43,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.PropertiesEndpointAccessResolver;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
-import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.OperationFilter;
 import org.springframework.boot.actuate.endpoint.OperationType;
 import org.springframework.boot.actuate.endpoint.invoke.convert.ConversionServiceParameterValueMapper;
 import org.springframework.boot.actuate.endpoint.web.EndpointMediaTypes;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpointDiscoverer;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -173,16 +173,26 @@ class BatonEndpointAutoConfigurationTest {
                                 .tag("name", "report")
                                 .gauge();
 
-                        assertThat(endpoint.operate("jobs", "report", "pause")).containsEntry("paused", true);
+                        assertThat(endpoint.operate("jobs", "report", "pause"))
+                                .asInstanceOf(MAP)
+                                .containsEntry("paused", true);
                         await().atMost(PATIENCE).until(() -> paused.value() == 1);
-                        assertThat(endpoint.operate("jobs", "report", "run")).containsEntry("accepted", true);
+                        assertThat(endpoint.operate("jobs", "report", "run"))
+                                .asInstanceOf(MAP)
+                                .containsEntry("accepted", true);
                         await().atMost(PATIENCE)
                                 .until(() -> endpoint.state().toString().contains("lastSuccess="));
-                        assertThat(endpoint.operate("jobs", "report", "cancel")).containsEntry("accepted", false);
-                        assertThat(endpoint.operate("jobs", "report", "resume")).containsEntry("paused", false);
-                        assertThatThrownBy(() -> endpoint.operate("jobs", "typo", "run"))
-                                .isInstanceOf(InvalidEndpointRequestException.class)
-                                .hasMessageContaining("expected one of [report]");
+                        assertThat(endpoint.operate("jobs", "report", "cancel"))
+                                .asInstanceOf(MAP)
+                                .containsEntry("accepted", false);
+                        assertThat(endpoint.operate("jobs", "report", "resume"))
+                                .asInstanceOf(MAP)
+                                .containsEntry("paused", false);
+                        assertThat(endpoint.operate("jobs", "typo", "run"))
+                                .isInstanceOfSatisfying(WebEndpointResponse.class, response -> {
+                                    assertThat(response.getStatus()).isEqualTo(400);
+                                    assertThat(response.getBody()).asString().contains("expected one of [report]");
+                                });
                     });
         }
     }

@@ -1,7 +1,6 @@
 package dev.baton.spring.actuator;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
@@ -29,11 +28,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.InvocationContext;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.invoke.convert.ConversionServiceParameterValueMapper;
 import org.springframework.boot.actuate.endpoint.web.EndpointMediaTypes;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpointDiscoverer;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.ApplicationContext;
@@ -114,15 +113,14 @@ class QueueOperationsTest {
     }
 
     /** Posts to {@code kind/action}, with a body of {@code name=value} pairs. */
-    @SuppressWarnings("unchecked")
-    private Map<String, Object> call(String path, String... body) {
+    private Object post(String path, String... body) {
         Map<String, Object> arguments =
                 new HashMap<>(Map.of("kind", path.split("/", 2)[0], "action", path.split("/", 2)[1]));
         for (String field : body) {
             arguments.put(field.split("=", 2)[0], field.split("=", 2)[1]);
         }
         var mapper = new ConversionServiceParameterValueMapper();
-        return (Map<String, Object>) new WebEndpointDiscoverer(
+        return new WebEndpointDiscoverer(
                         context, mapper, EndpointMediaTypes.DEFAULT, null, null, List.of(), List.of(), List.of())
                 .getEndpoints().stream()
                         .flatMap(endpoint -> endpoint.getOperations().stream())
@@ -131,6 +129,11 @@ class QueueOperationsTest {
                         .findFirst()
                         .orElseThrow()
                         .invoke(new InvocationContext(SecurityContext.NONE, arguments));
+    }
+
+    @SuppressWarnings("unchecked")
+    private Map<String, Object> call(String path, String... body) {
+        return (Map<String, Object>) post(path, body);
     }
 
     @Test
@@ -210,12 +213,22 @@ class QueueOperationsTest {
         "tasks/list, queue=letters prefix=a until=" + LATER + ", either",
         "tasks/delete, queue=letters, cancel",
         "queues/pause, queue=leters, /queues/letters",
+        "queues/status, queue=leters, /queues/letters",
+        "queues/retry-now, queue=letters key=a, takes no key",
+        "tasks/list, queue=letters key=a, prefix",
         "locks/pause, queue=letters, tasks or queues"
     })
     void aBadRequestNamesWhatIsWrong(String path, String body, String hint) {
-        assertThatExceptionOfType(InvalidEndpointRequestException.class)
-                .isThrownBy(() -> call(path, body.split(" ")))
-                .withMessageContaining(hint);
+        WebEndpointResponse<?> response = (WebEndpointResponse<?>) post(path, body.split(" "));
+        assertThat(response.getStatus()).isEqualTo(400);
+        assertThat(response.getBody()).asString().contains(hint);
+
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        context.getBean("batonQueueMetrics", MeterBinder.class).bindTo(meters);
+        assertThat(meters.find("baton.queue.depth")
+                        .tag("queue", "/queues/leters")
+                        .gauge())
+                .isNull();
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,7 +32,7 @@ public class DocumentedTasks {
     // tag::orders[]
     @Transactional
     public void awaitPayment(String id, Duration period) { // call it again to move the deadline
-        Instant deadline = clock.instant().plus(period);
+        Instant deadline = clock.instant().plus(period).truncatedTo(ChronoUnit.SECONDS); // the column could round it up
         database.sql("update purchases set deadline = ? where id = ?")
                 .params(Timestamp.from(deadline), id)
                 .update();

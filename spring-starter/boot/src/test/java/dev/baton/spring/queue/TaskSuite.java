@@ -367,7 +367,8 @@ abstract class TaskSuite extends OutboxSuite {
         application(client, source)
                 .withUserConfiguration(Transactional.class)
                 .withBean(JdbcClient.class, () -> JdbcClient.create(source))
-                .withBean("clock", TestClock.class, TestClock::new)
+                .withBean(
+                        "clock", TestClock.class, () -> new TestClock(Instant.parse("2030-01-01T00:00:00.999999900Z")))
                 .withPropertyValues("baton.outbox.clock=clock")
                 .withBean(DocumentedTasks.class)
                 .run(context -> {

@@ -92,12 +92,12 @@ class ApplicationTest {
 
     /** Each version of Spring Boot has its own rule for which annotations make a parameter optional. */
     @Test
-    void aRequestForAQueueNeedsOnlyItsName() {
+    void theFieldsOfARequestForAQueueAreOptional() {
         Method operation = ClassUtils.getMethod(BatonEndpoint.class, "operateOnQueue", (Class<?>[]) null);
         assertThat(new OperationMethod(operation, OperationType.WRITE).getParameters())
                 .filteredOn(OperationParameter::isMandatory)
                 .extracting(OperationParameter::getName)
-                .containsExactly("kind", "action", "queue");
+                .containsExactly("kind", "action");
     }
 
     /** Reads the health reflectively, since its types are in different packages in Spring Boot 3. */
