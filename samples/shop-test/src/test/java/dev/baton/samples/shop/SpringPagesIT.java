@@ -81,6 +81,7 @@ class SpringPagesIT {
                 package inventory;
                 import dev.baton.spring.queue.QueueTemplate;
                 import java.time.*;
+                import java.time.temporal.ChronoUnit;
                 import org.springframework.context.annotation.*;
                 import org.springframework.jdbc.core.simple.JdbcClient;
                 import dev.baton.spring.annotation.QueueListener;
