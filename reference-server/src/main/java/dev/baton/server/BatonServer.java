@@ -1,9 +1,9 @@
 package dev.baton.server;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.server.admin.LeaderMoves;
 import dev.baton.server.driver.AuditLog;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.net.admin.LeaderMoves;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.stats.EnsembleStats;

@@ -1,5 +1,6 @@
 package dev.baton.server;
 
+import dev.baton.server.admin.AdminCommands;
 import dev.baton.server.auth.AuthPolicy;
 import dev.baton.server.driver.AuditLog;
 import dev.baton.server.driver.Halt;
@@ -11,7 +12,6 @@ import dev.baton.server.file.FileStorage;
 import dev.baton.server.internal.FaultHooks;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.net.admin.AdminCommands;
 import dev.baton.server.net.client.ClientAcceptor;
 import dev.baton.server.net.client.ClientSecurity;
 import dev.baton.server.net.http.AdminHttpServer;

@@ -1,7 +1,7 @@
 package dev.baton.server.runtime;
 
+import dev.baton.server.admin.FileFacts;
 import dev.baton.server.file.FileStorage;
-import dev.baton.server.net.admin.FileFacts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import { useErrorBoundary, useLayoutEffect, useState } from './lib/hooks.js';
 import { render } from './lib/preact.js';
 import { html } from './components.js';
 import { DialogProvider } from './dialog.js';
-import { clock, word } from './format.js';
+import { clock } from './format.js';
 import { Failure, SignInButton } from './identity.js';
 import { useShortcuts } from './keyboard.js';
 import { OperatorProvider, useOperator } from './operator.js';
@@ -125,13 +125,13 @@ function Footer({ ensemble, loaded, pages }) {
   const keys = `Press 1 to ${Math.min(SHORTCUTS, pages.length)} to switch pages, and / to search or filter.`;
   return html`
     <footer>
-      ${!ensemble.supports('jobs') && html`<${LocalConsoleHint} connectString=${ensemble.connectString} />`}
+      ${!ensemble.supports('jobs') && html`<${LocalConsoleHint} ensemble=${ensemble} />`}
       Updated at ${clock(loaded)} · ${keys}
     </footer>`;
 }
 
-function LocalConsoleHint({ connectString }) {
-  const command = `baton console --connect ${word(connectString)}`;
+function LocalConsoleHint({ ensemble }) {
+  const command = ensemble.shell('console');
   return html`<p>To manage jobs, queues and services, or to edit znodes, run <code>${command}</code></p>`;
 }
 

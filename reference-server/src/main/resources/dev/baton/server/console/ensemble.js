@@ -1,3 +1,5 @@
+import { word } from './format.js';
+
 /** What every page needs to know about the ensemble: its name, and the commands that its servers support. */
 export class Ensemble {
   /** @param about the response to the `about` command, or null if there has been none yet */
@@ -13,9 +15,14 @@ export class Ensemble {
     return this.about ? this.about.name || nameOfHosts(this.about.hosts) : '';
   }
 
-  /** The connect string with which `baton console` can reach this ensemble. */
-  get connectString() {
-    return this.about.connect;
+  /**
+   * Returns a command line that reaches the same servers as this console.
+   * @param command the words after `baton`, already quoted
+   */
+  shell(command) {
+    const { connect, tls, admin } = this.about ?? {};
+    const options = [connect && `--connect ${word(connect)}`, tls && '--tls', admin && `--admin ${word(admin)}`];
+    return ['baton', ...options.filter(Boolean), command].join(' ');
   }
 
   supports(command) {

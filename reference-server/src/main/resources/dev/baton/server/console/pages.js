@@ -18,6 +18,7 @@ export const PAGES = {
   overview: { title: 'Overview' },
   jobs: { title: 'Jobs', needs: 'jobs' },
   queues: { title: 'Queues', needs: 'queues' },
+  tasks: { title: 'Tasks', needs: 'tasks' },
   services: { title: 'Services', needs: 'services' },
   locks: { title: 'Locks' },
   sessions: { title: 'Sessions' },

@@ -2,6 +2,8 @@ package dev.baton.server.net.client;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.data.AclId;
+import dev.baton.server.admin.ConnectionTotals;
+import dev.baton.server.admin.FourLetterWords;
 import dev.baton.server.auth.IpAddress;
 import dev.baton.server.auth.RemoteClient;
 import dev.baton.server.driver.ServerDriver;
@@ -15,8 +17,6 @@ import dev.baton.server.net.LocalConnections;
 import dev.baton.server.net.NameLookup;
 import dev.baton.server.net.ProofWorkers;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.net.admin.ConnectionTotals;
-import dev.baton.server.net.admin.FourLetterWords;
 import dev.baton.server.net.sasl.SaslExchange;
 import dev.baton.server.net.tls.TlsDetector;
 import dev.baton.server.net.tls.TlsHandshakeLimiter;

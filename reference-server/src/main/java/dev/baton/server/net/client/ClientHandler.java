@@ -1,5 +1,6 @@
 package dev.baton.server.net.client;
 
+import dev.baton.server.admin.AnswerMemory;
 import dev.baton.server.auth.CheckedProof;
 import dev.baton.server.auth.IpAddress;
 import dev.baton.server.auth.ProviderAnswer;
@@ -7,7 +8,6 @@ import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.health.Limit;
 import dev.baton.server.net.FrameBuffer;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.net.admin.AnswerMemory;
 import dev.baton.server.net.sasl.SaslExchange;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;

@@ -1,5 +1,6 @@
 package dev.baton.server.net.http;
 
+import dev.baton.server.admin.AdminCommands;
 import dev.baton.server.driver.LogRateLimiter;
 import dev.baton.server.net.DescriptorBudget;
 import dev.baton.server.net.Endpoint;
@@ -7,7 +8,6 @@ import dev.baton.server.net.HandshakeProgress;
 import dev.baton.server.net.ListeningSocket;
 import dev.baton.server.net.LocalConnections;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.net.admin.AdminCommands;
 import dev.baton.server.net.tls.IdentityRule;
 import dev.baton.server.net.tls.TlsDetector;
 import dev.baton.server.net.tls.TlsHandshakeLimiter;

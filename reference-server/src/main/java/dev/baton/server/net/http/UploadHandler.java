@@ -1,9 +1,9 @@
 package dev.baton.server.net.http;
 
-import dev.baton.server.net.admin.AdminCommand;
-import dev.baton.server.net.admin.AdminException;
-import dev.baton.server.net.admin.CommandTable;
-import dev.baton.server.net.admin.RequestBody;
+import dev.baton.server.admin.AdminCommand;
+import dev.baton.server.admin.AdminException;
+import dev.baton.server.admin.CommandTable;
+import dev.baton.server.admin.RequestBody;
 import dev.baton.server.storage.SnapshotReceiver;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

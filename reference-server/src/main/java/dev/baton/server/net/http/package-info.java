@@ -1,5 +1,5 @@
 /**
- * Serves the commands of {@code net.admin}, health checks and metrics over HTTP. This runs on a separate thread, so
+ * Serves the commands of {@code server.admin}, health checks and metrics over HTTP. This runs on a separate thread, so
  * admin requests never delay clients. {@link dev.baton.server.net.http.AdminHttpServer} is the entry point.
  */
 @NullMarked

@@ -2,8 +2,8 @@ package dev.baton.server.net.http;
 
 import dev.baton.server.BatonServer;
 import dev.baton.server.RawClient;
-import dev.baton.server.net.admin.AdminCommand;
-import dev.baton.server.net.admin.CommandTable;
+import dev.baton.server.admin.AdminCommand;
+import dev.baton.server.admin.CommandTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

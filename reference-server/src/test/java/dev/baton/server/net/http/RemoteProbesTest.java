@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.baton.server.BatonServer;
 import dev.baton.server.RawClient;
 import dev.baton.server.TestServers;
-import dev.baton.server.net.admin.CommandTable;
+import dev.baton.server.admin.CommandTable;
 import dev.baton.server.options.AdminOptions;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;

@@ -180,7 +180,8 @@ final class EnsembleAnswers implements AutoCloseable {
         }
         List<String> hosts =
                 members().stream().map(state -> state.address().host()).toList();
-        return new LinkedHashMap<>(Map.of("name", displayName, "hosts", hosts, "unsupported", unsupported));
+        return new LinkedHashMap<>(
+                Map.of("connect", baton.servers(), "name", displayName, "hosts", hosts, "unsupported", unsupported));
     }
 
     /** Lists the connected sessions of all members, as {@code baton sessions} does. */

@@ -6,7 +6,7 @@ import dev.baton.cli.ExitCode;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.AdminClient.Rejection;
-import dev.baton.server.net.admin.AdminError;
+import dev.baton.server.admin.AdminError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -19,7 +19,7 @@ import dev.baton.data.Perms;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.server.BatonServer;
-import dev.baton.server.net.admin.JsonReader;
+import dev.baton.server.admin.JsonReader;
 import dev.baton.server.options.ServerOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

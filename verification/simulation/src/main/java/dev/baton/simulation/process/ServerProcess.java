@@ -1,12 +1,12 @@
 package dev.baton.simulation.process;
 
+import dev.baton.server.admin.AnswerMemory;
+import dev.baton.server.admin.FourLetterWords;
 import dev.baton.server.driver.ServerClock;
 import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.driver.StorageCompletions;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.net.admin.AnswerMemory;
-import dev.baton.server.net.admin.FourLetterWords;
 import dev.baton.server.net.client.ClientAcceptor;
 import dev.baton.server.net.client.ClientLimits;
 import dev.baton.server.net.client.ClientSecurity;
