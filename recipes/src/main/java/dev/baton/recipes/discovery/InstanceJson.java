@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import dev.baton.recipes.discovery.ServiceInstance.Builder;
 import dev.baton.recipes.internal.json.Json;
 import dev.baton.recipes.internal.json.JsonValue;
+import dev.baton.recipes.lock.LockOwner;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Set;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class InstanceJson {
     private static final Set<String> FIELDS = Set.of(
             "name id address port sslPort payload registrationTimeUTC serviceType uriSpec enabled baton".split(" "));
-    private static final Set<String> BATON_FIELDS = Set.of("state", "zone", "weight", "switchedOff");
+    private static final Set<String> BATON_FIELDS = Set.of("state", "zone", "weight", "switchedOff", "process");
 
     private InstanceJson() {}
 
@@ -92,6 +93,10 @@ final class InstanceJson {
             out.writeNumberField("weight", instance.weight());
             if (entry.disabled()) {
                 out.writeBooleanField("switchedOff", true);
+            }
+            // For operators only. An instance without a session outlives the process that has registered it.
+            if (instance.type() == ServiceType.DYNAMIC || instance.type() == ServiceType.DYNAMIC_SEQUENTIAL) {
+                out.writeStringField("process", LockOwner.currentProcess());
             }
             stored.get("baton").writeFieldsExcept(BATON_FIELDS, out);
             out.writeEndObject();

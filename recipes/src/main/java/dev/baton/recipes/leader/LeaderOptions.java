@@ -97,11 +97,7 @@ public final class LeaderOptions {
     }
 
     String id() {
-        if (!values.id.isEmpty()) {
-            return values.id;
-        }
-        LockOwner here = LockOwner.UNNAMED.forCurrentThread();
-        return here.host() + ":" + here.pid();
+        return values.id.isEmpty() ? LockOwner.currentProcess() : values.id;
     }
 
     Layout layout() {

@@ -1,5 +1,6 @@
 package dev.baton.recipes.lock;
 
+import dev.baton.data.InternalApi;
 import dev.baton.wire.host.LocalHost;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -44,6 +45,12 @@ public final class LockOwner {
     LockOwner withTrace(String trace) {
         Objects.requireNonNull(trace, "trace");
         return new LockOwner(service(), instance(), host(), pid(), thread(), trace);
+    }
+
+    /** Returns {@code host:pid}, the name of this process in everything that operators see. */
+    @InternalApi
+    public static String currentProcess() {
+        return LocalHost.hostName() + ":" + ProcessHandle.current().pid();
     }
 
     /** Returns the name of the application; empty if unknown. */

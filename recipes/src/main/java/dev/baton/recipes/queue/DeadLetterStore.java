@@ -241,10 +241,21 @@ final class DeadLetterStore<T> {
         return forEach(findMatches(view, filter), Letter::purge);
     }
 
+    /** Like {@link #purgeIf} or {@link #requeueIf}, but skips the dead letters that the client may not read. */
+    CompletableFuture<Integer> changeReadable(
+            BatonClient view, Predicate<? super DeadLetter<T>> filter, boolean purge) {
+        return forEach(findMatches(view, filter, refusal -> {}), purge ? Letter::purge : Letter::requeue);
+    }
+
     private CompletableFuture<List<Letter<T>>> findMatches(BatonClient view, Predicate<? super DeadLetter<T>> filter) {
-        return read(view, refusal -> {
-                    throw refusal;
-                })
+        return findMatches(view, filter, refusal -> {
+            throw refusal;
+        });
+    }
+
+    private CompletableFuture<List<Letter<T>>> findMatches(
+            BatonClient view, Predicate<? super DeadLetter<T>> filter, Consumer<NoAuthException> refused) {
+        return read(view, refused)
                 // The filter is user code.
                 .thenCompose(all -> context.offload(() -> all.stream()
                         .filter(read -> filter.test(read.content()))

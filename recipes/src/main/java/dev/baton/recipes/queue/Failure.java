@@ -32,8 +32,7 @@ record Failure(String error, long sinceMillis, String instance, String stackTrac
     static Failure of(Throwable thrown) {
         String error = ErrorText.describe(thrown, ERROR_BYTES_MAX).replace('\f', ' ');
         int room = ERROR_AND_TRACE_BYTES_MAX - error.getBytes(StandardCharsets.UTF_8).length;
-        LockOwner here = LockOwner.UNNAMED.forCurrentThread();
-        return new Failure(error, 0, here.host() + ":" + here.pid(), StackSummary.of(thrown, room));
+        return new Failure(error, 0, LockOwner.currentProcess(), StackSummary.of(thrown, room));
     }
 
     Failure since(long millis) {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** A queue's items that have failed and have attempts left. Confined to the event loop. */
 final class Retries<T> {
@@ -101,10 +102,15 @@ final class Retries<T> {
                 ended.count(), dated, running ? Optional.empty() : Optional.of(Instant.ofEpochMilli(dueMillis))));
     }
 
-    /** Ends all backoffs, and returns their number. A consumer whose claim would have deleted one simply tries again. */
-    CompletableFuture<Integer> retryNow(BatonClient view) {
+    /**
+     * Ends the backoffs of the chosen items, and returns their number. A consumer whose claim would have deleted one
+     * simply tries again.
+     */
+    CompletableFuture<Integer> retryNow(BatonClient view, Predicate<String> isChosen) {
         return QueueListing.read(view, layout).thenCompose(listing -> {
-            List<ItemNote> backoffs = listing.backoffs(clock.nowMillis());
+            List<ItemNote> backoffs = listing.backoffs(clock.nowMillis()).stream()
+                    .filter(note -> isChosen.test(note.item()))
+                    .toList();
             return layout.delete(view, backoffs).thenApply(done -> backoffs.size());
         });
     }

@@ -13,9 +13,11 @@ import dev.baton.recipes.internal.node.Failures;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -409,7 +411,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     /**
-     * Ends a {@linkplain #pause pause}. Items that have failed still wait for their backoffs; see {@link #retryNow}.
+     * Ends a {@linkplain #pause pause}. Items that have failed still wait for their backoffs; see {@link #retryNow()}.
      *
      * @return false if the queue was not paused
      */
@@ -444,10 +446,22 @@ public final class WorkQueue<T> implements AutoCloseable {
         return context.awaitWrite("retryNow", path, this::retryNowAsync);
     }
 
-    /** Asynchronous version of {@link #retryNow}. */
+    /** Asynchronous version of {@link #retryNow()}. */
     @CheckReturnValue
     public CompletableFuture<Integer> retryNowAsync() {
-        return context.call(view -> retries.retryNow(view));
+        return context.call(view -> retries.retryNow(view, id -> true));
+    }
+
+    /** Like {@link #retryNow()}, but only for the items with the given {@linkplain RetryingItem#id() ids}. */
+    public int retryNow(Collection<String> ids) {
+        return context.awaitWrite("retryNow", path, () -> retryNowAsync(ids));
+    }
+
+    /** Asynchronous version of {@link #retryNow(Collection)}. */
+    @CheckReturnValue
+    public CompletableFuture<Integer> retryNowAsync(Collection<String> ids) {
+        Set<String> chosen = Set.copyOf(ids);
+        return context.call(view -> retries.retryNow(view, chosen::contains));
     }
 
     /**
@@ -475,6 +489,15 @@ public final class WorkQueue<T> implements AutoCloseable {
     public List<DeadLetter<T>> readableDeadLetters(Consumer<NoAuthException> refused) {
         Objects.requireNonNull(refused, "refused");
         return context.awaitRead("deadLetters", path, () -> context.call(view -> deadLetters.list(view, refused)));
+    }
+
+    /** Requeues or purges the {@link #readableDeadLetters} that a filter accepts, and returns their number. */
+    @InternalApi
+    public int changeReadableDeadLetters(Predicate<? super DeadLetter<T>> filter, boolean purge) {
+        return context.awaitWrite(
+                purge ? "purgeDeadLetters" : "requeueDeadLetters",
+                path,
+                () -> context.call(view -> deadLetters.changeReadable(view, filter, purge)));
     }
 
     /**

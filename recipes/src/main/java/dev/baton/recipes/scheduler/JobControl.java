@@ -12,6 +12,7 @@ import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -26,6 +27,9 @@ public sealed class JobControl permits ScheduledJob {
 
     /** The name of the parent of the instances' ephemeral znodes. */
     static final String INSTANCES = "instances";
+
+    /** The name of the lock that an instance holds during a run. */
+    static final String LOCK = "lock";
 
     final RecipeContext context;
     final BatonClient client;
@@ -83,16 +87,35 @@ public sealed class JobControl permits ScheduledJob {
         return context.awaitWrite("cancel", path, this::cancelAsync);
     }
 
-    /** Asynchronous version of {@link #cancel}. */
+    /** Asynchronous version of {@link #cancel()}. */
     @CheckReturnValue
     public CompletableFuture<Boolean> cancelAsync() {
         // Choose the run before the update, which starts over after a conflict and could then find a later run.
         return context.call(view -> Futures.composed(NodeWatch.readConfirmedAsync(view, state, true), snapshot -> {
             JobRun run = stateOf("cancel", snapshot).unfinished();
-            return run == null
-                    ? CompletableFuture.completedFuture(false)
-                    : update(view, "cancel", job -> job.cancelled(run), NodeUpdate.Result::written);
+            return run == null ? CompletableFuture.completedFuture(false) : cancel(view, run);
         }));
+    }
+
+    /**
+     * Like {@link #cancel()}, but cancels only the given run, whichever attempt it has reached.
+     *
+     * @param run an entry of this job's {@linkplain #history() history}
+     * @return false if the run is over, or has already been cancelled
+     */
+    public boolean cancel(JobRun run) {
+        return context.awaitWrite("cancel", path, () -> cancelAsync(run));
+    }
+
+    /** Asynchronous version of {@link #cancel(JobRun)}. */
+    @CheckReturnValue
+    public CompletableFuture<Boolean> cancelAsync(JobRun run) {
+        Objects.requireNonNull(run, "run");
+        return context.call(view -> cancel(view, run));
+    }
+
+    private CompletableFuture<Boolean> cancel(BatonClient view, JobRun run) {
+        return update(view, "cancel", job -> job.cancelled(run), NodeUpdate.Result::written);
     }
 
     /**
@@ -137,6 +160,9 @@ public sealed class JobControl permits ScheduledJob {
      * Reads the job's status. The result reflects everything that any instance recorded before this call. Apache
      * ZooKeeper can return a stale status shortly after a leader change.
      *
+     * <p>A run whose instance has lost the job's lock is {@link JobOutcome#ABANDONED}, even if no instance is up to record
+     * that. It has no end time yet, and its own instance may still return and record another outcome.
+     *
      * @throws dev.baton.recipes.node.MalformedValueException if another program has overwritten the state
      */
     public JobStatus status() {
@@ -162,12 +188,42 @@ public sealed class JobControl permits ScheduledJob {
 
     private <T> CompletableFuture<T> readAsync(String verb, Function<JobStatus, T> answer) {
         return context.call(() -> NodeWatch.readEvenIfReadOnlyAsync(client, state)
-                .thenApply(snapshot -> answer.apply(stateOf(verb, snapshot).toStatus(path))));
+                .thenCompose(snapshot -> statusOf(client, path, stateOf(verb, snapshot)))
+                .thenApply(answer));
+    }
+
+    /** Converts a state that has just been read, and checks that its run is still in progress. Never fails. */
+    static CompletableFuture<JobStatus> statusOf(BatonClient client, String path, JobState stored) {
+        JobRun run = stored.running();
+        if (run == null) {
+            return CompletableFuture.completedFuture(stored.toStatus(path));
+        }
+        return isAbandoned(client, path, run)
+                .exceptionally(error -> false) // for example, this client may not read the lock
+                .thenApply(abandoned -> (abandoned ? stored.withRunning(run.abandonedAt(0)) : stored).toStatus(path));
+    }
+
+    private static CompletableFuture<Boolean> isAbandoned(BatonClient client, String path, JobRun run) {
+        return client.existsAsync(path + "/" + LOCK).thenCompose(lock -> {
+            // The lock's holder either runs the job, or is about to record the run as abandoned.
+            if (lock.isPresent() && lock.get().numChildren() > 0) {
+                return CompletableFuture.completedFuture(false);
+            }
+            // The run may just have ended normally. Its instance records that before it releases the lock.
+            return NodeWatch.readAsync(client, path + "/" + STATE).thenApply(snapshot -> {
+                try {
+                    return run.equals(JobJson.read(snapshot.bytes()).running());
+                } catch (IOException e) {
+                    return false;
+                }
+            });
+        });
     }
 
     private CompletableFuture<JobStatus> changeMode(String verb, UnaryOperator<JobState> change) {
-        return context.call(view -> update(
-                view, verb, change, result -> stateOf(verb, result.after()).toStatus(path)));
+        return context.call(view -> Futures.composed(
+                update(view, verb, change, result -> stateOf(verb, result.after())),
+                after -> statusOf(view, path, after)));
     }
 
     private <T> CompletableFuture<T> update(

@@ -142,7 +142,8 @@ public final class JobInspector {
 
         private void read(String job, byte @Nullable [] data) {
             try {
-                found.put(job, JobJson.read(data == null ? new byte[0] : data).toStatus(job));
+                JobState stored = JobJson.read(data == null ? new byte[0] : data);
+                request(JobControl.statusOf(client, job, stored), status -> found.put(job, status));
             } catch (IOException e) {
                 // Not a job. Other programs, such as Kafka, also have znodes with this name.
             }

@@ -57,7 +57,7 @@ final class JobLog {
             LOG.warn("a job skipped a run that was too late; {} {}", nextRun(status), fields(run));
         } else {
             String outcome = run.outcome() == JobOutcome.FAILED ? "failed" : "was abandoned";
-            boolean lost = !hasRetry(status) && !run.message().startsWith(JobAttempt.CANCELLED);
+            boolean lost = !hasRetry(status) && !run.isCancelled();
             LOG.errorOrWarn(
                     lost && run.fencingToken() != reportedToken,
                     "a job {} on {} and {} {} reason={}",

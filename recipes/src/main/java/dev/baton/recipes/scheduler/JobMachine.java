@@ -534,8 +534,7 @@ final class JobMachine {
             run(running); // our write that recorded the start succeeded after all
         } else if (running != null) {
             // We hold the lock, so the instance that started this run has lost it.
-            String why = running.instance() + " crashed or lost the job's lock";
-            end(Phase.SKIPPING, state, running.endedAt(nowMillis, JobOutcome.ABANDONED, why), nowMillis);
+            end(Phase.SKIPPING, state, running.abandonedAt(nowMillis), nowMillis);
         } else if (stopping) {
             unlock();
             finish();

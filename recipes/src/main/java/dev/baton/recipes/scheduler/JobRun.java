@@ -8,7 +8,7 @@ import java.time.Instant;
  *
  * @param due the scheduled time; for a manual run, the start time of its first attempt
  * @param started the start time, by the clock that the instance used
- * @param ended the end time, by the clock that the instance used; the epoch while the job is running
+ * @param ended the end time, by the clock that the instance used; the epoch until the end is recorded
  * @param outcome the outcome
  * @param instance the instance that ran the job
  * @param fencingToken the fencing token, which is larger than those of all earlier runs
@@ -31,6 +31,16 @@ public record JobRun(
         String stackTrace) {
     @InternalApi
     public JobRun {}
+
+    /** Returns whether an operator has cancelled this attempt. Its outcome is then {@link JobOutcome#FAILED}. */
+    public boolean isCancelled() {
+        // There is no outcome for this, because an earlier release would overwrite a state that contains it.
+        return outcome == JobOutcome.FAILED && message.startsWith(JobAttempt.CANCELLED);
+    }
+
+    JobRun abandonedAt(long millis) {
+        return endedAt(millis, JobOutcome.ABANDONED, instance + " crashed or lost the job's lock");
+    }
 
     /** Returns a copy that has ended at the given time. */
     JobRun endedAt(long millis, JobOutcome how, String why) {

@@ -100,6 +100,10 @@ record JobState(
         return new JobState(cursorMillis, running, runs, control, plan, progress, pauseHistory);
     }
 
+    JobState withRunning(JobRun run) {
+        return new JobState(cursorMillis, run, history, control, plan, progress, pauseHistory);
+    }
+
     JobState withMode(Mode mode) {
         return with(new Control(mode, control.runRequested(), control.cancelRequested(), control.retryMillis()));
     }

@@ -46,11 +46,21 @@ public record JobStatus(
     }
 
     /**
-     * Returns the run in progress, if any. If its instance has crashed, the run is reported until another instance
-     * notices.
+     * Returns the run in progress, if any. If its instance has crashed, the run is reported until that instance's session
+     * expires, and as {@link JobOutcome#ABANDONED} from then on.
      */
     public Optional<JobRun> running() {
         return history.stream().findFirst().filter(run -> run.outcome() == JobOutcome.RUNNING);
+    }
+
+    /**
+     * Returns the run that {@link JobControl#cancel()} would cancel, if any. It is in progress, waits for a retry, or was
+     * abandoned and may be retried by the next instance that starts.
+     */
+    public Optional<JobRun> unfinished() {
+        return history.stream()
+                .findFirst()
+                .filter(run -> nextAttempt.isPresent() || run.ended().equals(Instant.EPOCH));
     }
 
     /** Returns the latest entry of the history that has ended, if any. */

@@ -129,7 +129,7 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
         this.failures = new FailureLog(LOG, path);
         this.clockCheck = new ClockCheck(LOG, path, "a job may run late");
         LockOptions owner = LockOptions.DEFAULT.withOwner(LockOwner.of("scheduler", instance));
-        this.mutex = Mutex.on(this.client, path + "/lock", owner);
+        this.mutex = Mutex.on(this.client, path + "/" + LOCK, owner);
         this.registration = newRegistration();
         this.machine = new JobMachine(spec, MISFIRE_THRESHOLD.toMillis(), instance, new Commands());
         this.permits = group.permits();
@@ -282,7 +282,8 @@ public final class ScheduledJob extends JobControl implements AutoCloseable {
 
     /**
      * Returns the job's last known status without sending a request, for example for metrics. A watch keeps it up to
-     * date while the client is connected and the job is not closed.
+     * date while the client is connected and the job is not closed. It shows an abandoned run as running until an
+     * instance has recorded that outcome.
      *
      * @return the status, or empty if the job's state has not been created or read yet, if the client has no session,
      *     or if the server rejected this instance's last read of it

@@ -97,6 +97,46 @@ class JobOperationsIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds
+    void aRunIsAbandonedEvenIfNoInstanceIsLeftToRecordThat(BackEnd kind) throws Exception {
+        JobInspector operator = JobInspector.on(client(kind));
+        BatonClient dying = client(kind);
+        schedule(dying, IN_YEARS, this::workUntilPermitted).runNow();
+        nextRun();
+        JobRun run = operator.job(job).status().running().orElseThrow();
+
+        dying.close();
+        awaitChildren(kind, job + "/lock", 0);
+
+        JobStatus status = operator.job(job).status();
+        assertThat(status.running()).isEmpty();
+        assertThat(status.history()).containsExactly(run.abandonedAt(0));
+        assertThat(status.unfinished()).isEqualTo(status.lastRun());
+        assertThat(operator.jobs(path)).containsExactly(status);
+        assertThat(operator.job(job).pause().running()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void cancellingAGivenRunSparesALaterOne(BackEnd kind) throws Exception {
+        ScheduledJob scheduled = schedule(client(kind), IN_YEARS, this::workUntilPermitted);
+        scheduled.runNow();
+        nextRun();
+        JobRun first = scheduled.status().unfinished().orElseThrow();
+        permits.add(true);
+        scheduled.runNow();
+        nextRun();
+
+        assertThat(scheduled.cancel(first)).isFalse();
+        assertThat(scheduled.cancel(scheduled.status().unfinished().orElseThrow()))
+                .isTrue();
+
+        JobStatus status = awaitStatus(scheduled, JobOperationsIT::isIdle);
+        assertThat(status.history()).extracting(JobRun::isCancelled).containsExactly(true, false);
+        assertThat(status.unfinished()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
     void aRescheduledInstanceFinishesItsRunAndThenOverridesTheOthers(BackEnd kind) throws Exception {
         JobInspector operator = JobInspector.on(client(kind));
         ScheduledJob changing = schedule(client(kind), IN_YEARS, this::workUntilPermitted);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Kills an instance while it runs the sales report. */
 @Timeout(900)
 class ShopJobIT {
-    private static final String JOB = "/scopes/orders/jobs/sales-report";
+    static final String JOB = "/scopes/orders/jobs/sales-report";
 
     @Test
     void theOtherInstanceFinishesTheRun(@TempDir Path folder) throws Exception {
@@ -45,7 +45,7 @@ class ShopJobIT {
                     .orElseThrow();
             Stream.of(shop.instance("orders-1"), shop.instance("orders-2"))
                     .filter(instance ->
-                            killed.instance().endsWith("-" + instance.process().pid()))
+                            killed.instance().endsWith(":" + instance.process().pid()))
                     .forEach(Instance::close);
             blocker.rollback();
 

@@ -119,8 +119,7 @@ final class ConfigFollower implements SmartLifecycle {
 
     private String instanceId() {
         String id = properties.instanceId();
-        LockOwner here = LockOwner.UNNAMED.forCurrentThread();
-        return id == null ? here.host() + "-" + here.pid() : id;
+        return id == null ? LockOwner.currentProcess() : id;
     }
 
     private void refresh() {

@@ -39,8 +39,7 @@ public final class BatonJobAutoConfiguration extends PostProcessorConfiguration 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     ClusterJobs batonClusterJobs() {
-        LockOwner here = LockOwner.UNNAMED.forCurrentThread();
-        return new ClusterJobs(beans(), environment(), here.host() + "-" + here.pid());
+        return new ClusterJobs(beans(), environment(), LockOwner.currentProcess());
     }
 
     @Bean

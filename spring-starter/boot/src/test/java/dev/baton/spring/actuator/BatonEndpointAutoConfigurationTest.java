@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.spring.TestServer;
@@ -27,6 +28,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,6 +36,7 @@ import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,6 +55,7 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpointDisco
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Checks the actuator endpoint's output, and the conditions under which it is configured. */
 @Timeout(180)
@@ -194,6 +198,30 @@ class BatonEndpointAutoConfigurationTest {
                                     assertThat(response.getBody()).asString().contains("expected one of [report]");
                                 });
                     });
+        }
+    }
+
+    @Test
+    void aRunWithoutItsInstanceIsAbandoned(@TempDir Path dir) {
+        try (TestServer server = TestServer.start(dir);
+                BatonClient client = BatonClient.connect(server.connectString())) {
+            String state = "{\"cursor\":0,\"history\":[],\"running\":{\"instance\":\"vm:1\"}}";
+            client.create(
+                    "/jobs/report/state", state.getBytes(StandardCharsets.UTF_8), CreateOptions.DEFAULT.withParents());
+            DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+            beans.registerSingleton("jobs", (RecipeSource)
+                    () -> Stream.of(JobInspector.on(client).job("/jobs/report")));
+            BatonEndpoint endpoint = new BatonEndpoint(
+                    Map.of(),
+                    beans.getBeanProvider(RecipeSource.class),
+                    beans.getBeanProvider(QueueTemplate.class),
+                    null);
+
+            // The endpoint waits only a second for the servers.
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(new JsonMapper().writeValueAsString(endpoint.state()))
+                            .contains("\"outcome\":\"ABANDONED\"", "\"cancelled\":false")
+                            .doesNotContain("runningOn"));
         }
     }
 
