@@ -1,4 +1,4 @@
-/** What the pages for jobs, queues and services share. Only `baton console` has their commands. */
+/** What the pages for jobs, queues, tasks and services share. Only `baton console` has their commands. */
 
 import { Filter, html, pageLink } from './components.js';
 import { Failure } from './identity.js';
@@ -18,6 +18,26 @@ export async function readBelow(api, command, parameters) {
     throw error;
   }
 }
+
+/**
+ * Returns the changes to a page's state that clear its filter when the page turns to another list.
+ * @param list a text that identifies the list
+ */
+export const filterChanges = (state, list = '') => (state.list === list ? {} : { list, filter: '' });
+
+/** Joins the texts that a row shows, for its filter. It skips the missing ones. */
+export const textOf = (...texts) => texts.flat().filter(Boolean).join('\n');
+
+/** Shows the first lines of a text, and all of it while it has the focus. */
+export const expandable = (text) => html`<div class="excerpt" tabindex="0">${text}</div>`;
+
+/** Shows an error message, which expands to its stack trace if there is one. */
+export const ErrorText = ({ message, stackTrace }) =>
+  stackTrace ? html`<details><summary>${message}</summary><pre tabindex="0">${stackTrace}</pre></details>` : message;
+
+/** A button that turns the page of a list. It is disabled without `turn`. */
+export const PageButton = ({ turn, children }) =>
+  html`<button type="button" disabled=${!turn} onClick=${turn || null}>${children}</button>`;
 
 /** Shows a status as a word, in a color that says whether it needs attention. */
 export const badge = (label, level = 'quiet') => html`<span class="badge ${level}">${label}</span>`;

@@ -1,6 +1,6 @@
 /** Shows the instances of each service, and takes them out of service and back. */
 
-import { Page, badge, noneOf, readBelow } from '../applications.js';
+import { Page, badge, filterChanges, noneOf, readBelow, textOf } from '../applications.js';
 import { Table, html, matching, when } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { counted, number } from '../format.js';
@@ -19,13 +19,17 @@ const STATUSES = {
 
 export const initialState = () => ({ filter: '' });
 
-export const load = async ({ api, parameters }) => ({ answer: await readBelow(api, 'services', parameters) });
+export const load = async ({ api, parameters, state }) => ({
+  answer: await readBelow(api, 'services', parameters),
+  // A filter must not hide the instance that a link has selected.
+  changes: filterChanges(state, textOf(parameters.root, parameters.path)),
+});
 
 const upOf = (service) => service.instances.filter((instance) => instance.status === 'UP');
 
 /** A client can store any status, even the name of an inherited property such as `constructor`. */
 const statusOf = ({ status }) =>
-  Object.hasOwn(STATUSES, status) ? badge(...STATUSES[status]) : badge(status || 'Unknown', 'warning');
+  Object.hasOwn(STATUSES, status) ? STATUSES[status] : [status || 'Unknown', 'warning'];
 
 function addressOf({ address, port, sslPort }) {
   const host = address?.includes(':') && !address.startsWith('[') ? `[${address}]` : (address ?? '');
@@ -46,7 +50,7 @@ export function View({ answer }) {
   const down = services.filter((service) => upOf(service).length === 0).length;
   const totals = `${counted(services.length, 'service')} with ${counted(answer.instances?.length, 'instance')}.`;
   const summary = down > 0 ? `${totals} ${number(down)} without an instance that is up.` : totals;
-  const shown = matching(services, filter, (service) => [service.name, ...service.instances.map(searchText)].join(' '));
+  const shown = matching(services, filter, (service) => textOf(service.name, service.instances.map(searchText)));
   return html`
     <${Page} title="Services" summary=${summary} answer=${answer}>
       ${shown.length === 0 && html`<p class="quiet">${noneOf('services', services, answer)}</p>`}
@@ -54,17 +58,20 @@ export function View({ answer }) {
     <//>`;
 }
 
-const searchText = (instance) =>
-  [instance.name, instance.id, addressOf(instance), ...Object.entries(instance.metadata).flat()].join(' ');
+function searchText(instance) {
+  const metadata = Object.entries(instance.metadata).map((entry) => entry.join(' '));
+  return textOf(instance.name, instance.id, instance.process, addressOf(instance), statusOf(instance)[0], metadata);
+}
 
 function Service({ service, filter }) {
   const { name, instances } = service;
+  const selected = usePage().parameters.path;
   const up = upOf(service).length;
   const level = up === 0 ? 'error' : up < instances.length ? 'warning' : 'good';
   const columns = [
-    { title: 'Instance', wide: true, cell: ({ path, id }) => html`<a data-match href=${treeLink(path)}>${id}</a>` },
+    { title: 'Instance', wide: true, cell: (instance) => html`<${Name} ...${instance} />` },
     { title: 'Address', wide: true, cell: addressOf },
-    { title: 'Status', cell: statusOf },
+    { title: 'Status', cell: (instance) => badge(...statusOf(instance)) },
     { title: 'Registered', cell: ({ registrationTimeUTC: time }) => (Number(time) === 0 ? '–' : when(Number(time))) },
     { title: 'Metadata', wide: true, cell: (instance) => html`<${Metadata} entries=${instance.metadata} />` },
     { title: '', number: true, cell: (instance) => html`<${SwitchButton} service=${service} instance=${instance} />` },
@@ -73,9 +80,14 @@ function Service({ service, filter }) {
     <section class="service">
       <h2>${name} ${badge(`${up} of ${instances.length} up`, level)}</h2>
       <${Table} rows=${matching(instances, filter, searchText)} columns=${columns}
-        row=${(instance) => ({ key: instance.path })} empty="No instances are registered." />
+        row=${(instance) => ({ key: instance.path, class: instance.path === selected ? 'chosen' : null })}
+        empty="No instances are registered." />
     </section>`;
 }
+
+const Name = ({ path, id, process }) => html`
+  <a data-match href=${treeLink(path)}>${id}</a>
+  ${process && html`<div class="quiet" title="Host and process ID">${process}</div>`}`;
 
 const Metadata = ({ entries }) =>
   Object.entries(entries).map(([key, value]) => html`<div><span class="quiet">${key}</span> ${value}</div>`);
@@ -103,6 +115,9 @@ function switching(service, instance, back) {
     consequences: back
       ? 'Load balancers send it requests again, as soon as it is ready.'
       : `Load balancers stop sending it requests, and it keeps running. This lasts ${until}.`,
-    command: { name: 'set_in_service', parameters: { path: instance.path, in_service: back } },
+    command: {
+      name: 'set_in_service',
+      parameters: { path: instance.path, registration: instance.registration, in_service: back },
+    },
   };
 }

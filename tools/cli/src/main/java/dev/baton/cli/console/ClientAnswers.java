@@ -3,8 +3,6 @@ package dev.baton.cli.console;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.job.JobRow;
-import dev.baton.cli.queue.DeadLetters;
-import dev.baton.cli.queue.Queues;
 import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.NoAuthException;
@@ -29,34 +27,37 @@ import org.jspecify.annotations.Nullable;
  * log, they are requests of the operator's session. Thread-safe.
  */
 final class ClientAnswers {
-    /** The page shows no more of a dead letter's value, and a thousand whole ones could take 64 MiB. */
-    private static final int VALUE_CHARS_MAX = 2_000;
-
     private static final Map<String, Command> READS = Map.of(
             "znode", ZnodeAnswers::znode,
             "identity", ClientAnswers::identity,
             "jobs", ClientAnswers::jobs,
-            "queues", ClientAnswers::queues,
-            "dead_letters", ClientAnswers::deadLetters,
+            "queues", QueueAnswers::list,
+            "dead_letters", QueueAnswers::deadLetters,
+            "retrying", QueueAnswers::retrying,
             "services", ServiceAnswers::list);
 
-    private static final Map<String, Command> CHANGES = Map.of(
-            "write_znode", ZnodeAnswers::write,
-            "delete_znode", ZnodeAnswers::delete,
-            "release_lock", ZnodeAnswers::release,
-            "run_job",
-                    (client, request) -> Map.of("accepted", job(client, request).runNow()),
-            "cancel_job",
-                    (client, request) -> Map.of("accepted", job(client, request).cancel()),
-            "pause_job",
+    private static final Map<String, Command> CHANGES = Map.ofEntries(
+            Map.entry("write_znode", ZnodeAnswers::write),
+            Map.entry("delete_znode", ZnodeAnswers::delete),
+            Map.entry("release_lock", ZnodeAnswers::release),
+            Map.entry(
+                    "run_job",
+                    (client, request) -> Map.of("accepted", job(client, request).runNow())),
+            Map.entry("cancel_job", ClientAnswers::cancelJob),
+            Map.entry(
+                    "pause_job",
                     (client, request) ->
-                            Map.of("paused", job(client, request).pause().paused()),
-            "resume_job",
+                            Map.of("paused", job(client, request).pause().paused())),
+            Map.entry(
+                    "resume_job",
                     (client, request) ->
-                            Map.of("paused", job(client, request).resume().paused()),
-            "requeue", ClientAnswers::requeue,
-            "purge", ClientAnswers::purge,
-            "set_in_service", ServiceAnswers::setInService);
+                            Map.of("paused", job(client, request).resume().paused())),
+            Map.entry("pause_queue", QueueAnswers::pause),
+            Map.entry("resume_queue", QueueAnswers::resume),
+            Map.entry("retry_now", QueueAnswers::retryNow),
+            Map.entry("requeue", QueueAnswers::requeue),
+            Map.entry("purge", QueueAnswers::purge),
+            Map.entry("set_in_service", ServiceAnswers::setInService));
 
     @FunctionalInterface
     interface Command {
@@ -100,6 +101,12 @@ final class ClientAnswers {
         return JobInspector.on(client).job(request.parameter("path"));
     }
 
+    private static Map<String, Object> cancelJob(BatonClient client, ConsoleRequest request) {
+        return Map.of(
+                "accepted",
+                JobRow.cancel(job(client, request), request.parameters().get("run")));
+    }
+
     /** Lists the jobs below {@code root}, with the history of the one at {@code path}. */
     private static Map<String, Object> jobs(BatonClient client, ConsoleRequest request)
             throws InterruptedException, IOException {
@@ -109,49 +116,14 @@ final class ClientAnswers {
         for (JobRow row : listing.rows()) {
             Map<String, @Nullable Object> job = JobRow.table().object(row);
             job.put("lastStart", row.job().lastRun().map(JobRun::started).orElse(null));
+            job.put(
+                    "unfinishedStart",
+                    row.job().unfinished().map(JobRun::started).orElse(null));
             if (row.job().path().equals(request.parameters().get("path"))) {
                 job.put("history", row.history());
             }
             jobs.add(job);
         }
         return Map.of("roots", roots, "jobs", jobs, "refused", listing.refused(), "damaged", listing.damaged());
-    }
-
-    private static Map<String, Object> queues(BatonClient client, ConsoleRequest request) {
-        String root = request.parameters().getOrDefault("root", Queues.DEFAULT_ROOT);
-        Queues queues = new Queues(client, root);
-        List<?> rows = queues.statuses().stream().map(Queues.table()::object).toList();
-        return Map.of("roots", List.of(root), "queues", rows, "refused", queues.refused(), "damaged", queues.damaged());
-    }
-
-    private static Map<String, Object> deadLetters(BatonClient client, ConsoleRequest request) {
-        try (DeadLetters letters = new DeadLetters(client, request.parameter("path"))) {
-            List<Map<String, @Nullable Object>> rows =
-                    letters.list().stream().map(DeadLetters.table()::object).toList();
-            for (Map<String, @Nullable Object> row : rows) {
-                if (row.get("value") instanceof String value && value.length() > VALUE_CHARS_MAX) {
-                    row.put("value", value.substring(0, VALUE_CHARS_MAX) + "…");
-                }
-            }
-            return Map.of("letters", rows, "refused", letters.refused());
-        }
-    }
-
-    /** Requeues the dead letters whose IDs are in the body, or all if it is empty. */
-    private static Map<String, Object> requeue(BatonClient client, ConsoleRequest request) {
-        try (DeadLetters letters = new DeadLetters(client, request.parameter("path"))) {
-            List<String> ids = ids(request);
-            return Map.of("count", ids.isEmpty() ? letters.requeueAll() : letters.requeue(ids));
-        }
-    }
-
-    private static Map<String, Object> purge(BatonClient client, ConsoleRequest request) {
-        try (DeadLetters letters = new DeadLetters(client, request.parameter("path"))) {
-            return Map.of("count", letters.purge(ids(request)));
-        }
-    }
-
-    private static List<String> ids(ConsoleRequest request) {
-        return new String(request.body(), StandardCharsets.UTF_8).lines().toList();
     }
 }

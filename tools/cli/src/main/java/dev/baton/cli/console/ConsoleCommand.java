@@ -3,8 +3,10 @@ package dev.baton.cli.console;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -13,11 +15,14 @@ import picocli.CommandLine.Option;
         name = "console",
         description = {
             "Serves the web console on this machine.",
-            "It also shows jobs, queues and services, and works with Apache ZooKeeper. Runs until you press Ctrl-C.",
+            "It also shows jobs, queues, tasks and services, and works with Apache ZooKeeper. Runs until you press Ctrl-C.",
             "If it has a password or a certificate, it admits only browsers that have opened the address it prints."
         },
         footer = {"", "Example:", "  baton console --connect zk1:2181"})
 public final class ConsoleCommand implements Callable<Integer> {
+    /** Shorter than the time after which the page considers the console itself unresponsive. */
+    private static final Duration ACTUATOR_TIMEOUT = Duration.ofSeconds(8);
+
     private final BatonCommand baton;
 
     @Option(names = "--port", paramLabel = "PORT", description = "The local port to listen on. Default: 8090.")
@@ -29,6 +34,22 @@ public final class ConsoleCommand implements Callable<Integer> {
             description = "The ensemble's name in the page header. Default: its hosts.")
     private String name = "";
 
+    @Option(
+            names = "--actuator",
+            paramLabel = "URL",
+            defaultValue = "${env:BATON_ACTUATOR}",
+            description =
+                    "The Actuator endpoint of the application whose tasks to show, such as http://orders:8080/actuator/baton. Variable: BATON_ACTUATOR.")
+    private @Nullable String actuator;
+
+    @Option(
+            names = "--actuator-auth",
+            paramLabel = "LOGIN",
+            defaultValue = "${env:BATON_ACTUATOR_AUTH}",
+            description =
+                    "Its credentials: basic:USER:PASSWORD or bearer:TOKEN. Prefer the variable BATON_ACTUATOR_AUTH, which other users cannot see.")
+    private @Nullable String actuatorAuth;
+
     public ConsoleCommand(BatonCommand baton) {
         this.baton = baton;
     }
@@ -38,8 +59,11 @@ public final class ConsoleCommand implements Callable<Integer> {
         // Reject a chroot: the servers report locks and history with full paths, which would refer to different znodes
         // under a chroot.
         baton.refuseChroot("/");
+        ActuatorClient endpoint =
+                actuator == null ? null : new ActuatorClient(actuator, actuatorAuth, baton.timeout(ACTUATOR_TIMEOUT));
+        boolean needsKey = baton.hasCredentials() || (endpoint != null && actuatorAuth != null);
         try (EnsembleAnswers answers = new EnsembleAnswers(baton, name);
-                ConsoleServer server = new ConsoleServer(port, answers, /* needsKey= */ baton.hasCredentials())) {
+                ConsoleServer server = new ConsoleServer(port, answers, new TaskAnswers(endpoint), needsKey)) {
             baton.printLine("The console is at " + server.address() + " (stop it with Ctrl-C)");
             String refusal = baton.findRefusal();
             if (refusal != null) {

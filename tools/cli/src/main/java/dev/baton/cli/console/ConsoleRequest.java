@@ -3,6 +3,8 @@ package dev.baton.cli.console;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.client.AuthInfo;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -26,5 +28,10 @@ record ConsoleRequest(
             throw new CommandException(ExitCode.USAGE, "Parameter " + key + " is missing.");
         }
         return value;
+    }
+
+    /** Returns the lines of the body. */
+    List<String> lines() {
+        return new String(body, StandardCharsets.UTF_8).lines().toList();
     }
 }

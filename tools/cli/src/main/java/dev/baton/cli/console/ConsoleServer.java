@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the files of the console, and the commands that its pages send. Only local connections are accepted. One
- * thread runs the commands of {@link EnsembleAnswers}. Files and {@link ClientAnswers} are served by other threads, so
+ * thread runs the commands of {@link EnsembleAnswers}. Files, {@link ClientAnswers} and {@link TaskAnswers} are served by other threads, so
  * that a long purge does not hold up the health verdict.
  */
 final class ConsoleServer implements AutoCloseable {
@@ -55,6 +55,7 @@ final class ConsoleServer implements AutoCloseable {
     private final WebPages pages = new WebPages(Set.of());
     private final ConsoleFiles files = new ConsoleFiles("/commands");
     private final EnsembleAnswers answers;
+    private final TaskAnswers tasks;
 
     /**
      * The secret that each command must include, or null. It is no cookie, because a browser would send that to every
@@ -66,8 +67,9 @@ final class ConsoleServer implements AutoCloseable {
      * @param port the port to listen on, or 0 for any free port
      * @param needsKey whether to admit only those who know the {@link #address}
      */
-    ConsoleServer(int port, EnsembleAnswers answers, boolean needsKey) throws IOException {
+    ConsoleServer(int port, EnsembleAnswers answers, TaskAnswers tasks, boolean needsKey) throws IOException {
         this.answers = answers;
+        this.tasks = tasks;
         this.key = needsKey ? UUID.randomUUID().toString().replace("-", "") : null;
         this.http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         http.createContext("/", this::serve);
@@ -148,6 +150,9 @@ final class ConsoleServer implements AutoCloseable {
             throw new CommandException(ExitCode.USAGE, "The request is larger than " + BODY_BYTES_MAX + " bytes.");
         }
         ConsoleRequest request = new ConsoleRequest(name, change, parameters, body, operator);
+        if (TaskAnswers.owns(request)) {
+            return tasks.answer(request);
+        }
         ClientAnswers.Command command = ClientAnswers.find(request);
         if (command != null) {
             return command.answer(
@@ -180,13 +185,13 @@ final class ConsoleServer implements AutoCloseable {
 
     private static void send(HttpExchange exchange, int status, Map<String, ? extends @Nullable Object> json)
             throws IOException {
+        send(exchange, status, "application/json; charset=utf-8", toJson(json));
+    }
+
+    static byte[] toJson(Map<String, ? extends @Nullable Object> json) {
         StringWriter text = new StringWriter();
         new Printer(new PrintWriter(text), OutputFormat.JSON).print("", json);
-        send(
-                exchange,
-                status,
-                "application/json; charset=utf-8",
-                text.toString().getBytes(StandardCharsets.UTF_8));
+        return text.toString().getBytes(StandardCharsets.UTF_8);
     }
 
     private static void send(HttpExchange exchange, int status, String type, byte[] content) throws IOException {

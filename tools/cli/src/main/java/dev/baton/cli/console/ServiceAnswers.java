@@ -9,6 +9,7 @@ import dev.baton.cli.ExitCode;
 import dev.baton.cli.znode.Subtree;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
+import dev.baton.data.Stat;
 import dev.baton.wire.path.ZnodePath;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -59,7 +60,7 @@ final class ServiceAnswers {
         subtree.walk(DEPTH_MAX, (node, depth) -> {
             Map<String, String> fields = fieldsOf(node.data());
             if (isInstance(fields)) {
-                instances.add(instance(node.path(), fields));
+                instances.add(instance(node.path(), node.stat(), fields));
             } else if (depth == 1 && node.stat().numChildren() == 0) {
                 vacant.add(ZnodePath.name(node.path()));
             } else if (depth == 2 && (node.owner() != 0 || node.stat().dataLength() > 0)) {
@@ -84,12 +85,14 @@ final class ServiceAnswers {
         return fields.containsKey("/name") && fields.containsKey("/id") && fields.containsKey("/registrationTimeUTC");
     }
 
-    private static Map<String, @Nullable Object> instance(String path, Map<String, String> fields) {
+    private static Map<String, @Nullable Object> instance(String path, Stat stat, Map<String, String> fields) {
         Map<String, @Nullable Object> instance = new LinkedHashMap<>();
         instance.put("path", path);
         for (String name : List.of("name", "id", "address", "port", "sslPort", "registrationTimeUTC")) {
             instance.put(name, fields.get("/" + name));
         }
+        instance.put("registration", registrationOf(stat));
+        instance.put("process", fields.get("/baton/process"));
         instance.put("status", statusOf(fields));
         instance.put("ownedByBaton", fields.containsKey(OWN_STATE));
         Map<String, String> metadata = new TreeMap<>();
@@ -111,6 +114,11 @@ final class ServiceAnswers {
         return instance;
     }
 
+    /** Tells apart the instances that have had the same ID. */
+    private static String registrationOf(Stat stat) {
+        return Long.toString(stat.czxid());
+    }
+
     private static boolean isOfSpring(Map<String, String> fields) {
         return fields.getOrDefault("/payload/@class", "").endsWith(".ZookeeperInstance");
     }
@@ -126,7 +134,7 @@ final class ServiceAnswers {
         return disabled ? OUT_OF_SERVICE : UP;
     }
 
-    /** Takes the instance at {@code path} out of service, or puts it back, as {@code in_service} says. */
+    /** Takes the instance at {@code path} out of service, or puts it back, as {@code in_service} says. If a {@code registration} is given, a later one is left alone. */
     static Map<String, Object> setInService(BatonClient client, ConsoleRequest request) throws IOException {
         String path = request.parameter("path");
         boolean inService = Boolean.parseBoolean(request.parameter("in_service"));
@@ -134,6 +142,12 @@ final class ServiceAnswers {
         byte[] data = node.data();
         if (data == null || !isInstance(fieldsOf(data))) {
             throw new CommandException(ExitCode.USAGE, path + " does not contain a service instance.");
+        }
+        String shown = request.parameters().get("registration");
+        if (shown != null && !shown.equals(registrationOf(node.stat()))) {
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    "Nothing was changed, because the instance has registered again. Close this dialog and check it.");
         }
         client.setData(path, switched(data, inService), node.stat().version());
         return Map.of("path", path);

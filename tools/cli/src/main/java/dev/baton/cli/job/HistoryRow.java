@@ -1,7 +1,6 @@
 package dev.baton.cli.job;
 
 import dev.baton.cli.output.Table;
-import dev.baton.recipes.scheduler.JobOutcome;
 import dev.baton.recipes.scheduler.JobPauseEvent;
 import dev.baton.recipes.scheduler.JobRun;
 import dev.baton.recipes.scheduler.JobStatus;
@@ -43,13 +42,25 @@ record HistoryRow(Instant time, String event, @Nullable JobRun run) {
     static Table<HistoryRow> table() {
         return new Table<HistoryRow>()
                 .column("TIME", "time", HistoryRow::time, HistoryRow::shortTime)
-                .column("EVENT", "event", HistoryRow::event)
+                .column("EVENT", "event", HistoryRow::event, row -> row.run == null ? row.event : labelOf(row.run))
                 .column("ATTEMPT", "attempt", ofRun(JobRun::attempt))
+                .column("RUN", "run", ofRun(HistoryRow::idOf))
                 .column("INSTANCE", "instance", ofRun(JobRun::instance))
                 .column("REASON", "message", ofRun(run -> run.message().isEmpty() ? null : run.message()))
-                .field("ended", ofRun(run -> run.outcome() == JobOutcome.RUNNING ? null : run.ended()))
+                .field("ended", ofRun(run -> run.ended().equals(Instant.EPOCH) ? null : run.ended()))
+                .field("cancelled", ofRun(JobRun::isCancelled))
                 .field("manual", ofRun(JobRun::manual))
                 .field("stackTrace", ofRun(run -> run.stackTrace().isEmpty() ? null : run.stackTrace()));
+    }
+
+    /** Returns a run's outcome for a table. The machine-readable formats have the stored one, which scripts expect. */
+    static String labelOf(JobRun run) {
+        return run.isCancelled() ? "CANCELLED" : run.outcome().name();
+    }
+
+    /** Returns the text with which an operator names a run. It is no number, because JavaScript would round that. */
+    static String idOf(JobRun run) {
+        return Long.toString(run.fencingToken());
     }
 
     String shortTime() {

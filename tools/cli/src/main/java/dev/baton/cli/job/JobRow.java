@@ -1,10 +1,13 @@
 package dev.baton.cli.job;
 
+import dev.baton.cli.CommandException;
+import dev.baton.cli.ExitCode;
 import dev.baton.cli.output.Table;
 import dev.baton.cli.znode.Subtree;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.recipes.node.MalformedValueException;
+import dev.baton.recipes.scheduler.JobControl;
 import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.JobRun;
 import dev.baton.recipes.scheduler.JobStatus;
@@ -74,6 +77,26 @@ public record JobRow(JobStatus job, int instances) {
         }
     }
 
+    /**
+     * Cancels a run, and returns false if it is over or has already been cancelled.
+     *
+     * @param id the run as the history names it, or null for the current one
+     */
+    public static boolean cancel(JobControl job, @Nullable String id) {
+        if (id == null) {
+            return job.cancel();
+        }
+        if (!id.matches("\\d+")) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "Invalid run '" + id + "': expected a number from the RUN column of the job's history.");
+        }
+        Optional<JobRun> run = job.history().stream()
+                .filter(entry -> HistoryRow.idOf(entry).equals(id))
+                .findFirst();
+        return run.isPresent() && job.cancel(run.get());
+    }
+
     private @Nullable String lastError() {
         return job.lastRun()
                 .map(JobRun::message)
@@ -111,13 +134,20 @@ public record JobRow(JobStatus job, int instances) {
                         row -> row.job()
                                 .lastRun()
                                 .map(run -> run.outcome().name())
-                                .orElse(null))
+                                .orElse(null),
+                        row -> row.job().lastRun().map(HistoryRow::labelOf).orElse("-"))
                 .column(
                         "LAST SUCCESS",
                         "lastSuccess",
                         row -> time(row.job().lastSuccess().map(JobRun::ended)))
                 .column("NEXT RUN", "nextRun", row -> time(row.job().nextRun()))
                 .column("LAST ERROR", "lastError", JobRow::lastError)
+                .field(
+                        "lastCancelled",
+                        row -> row.job().lastRun().filter(JobRun::isCancelled).isPresent())
+                .field(
+                        "unfinishedRun",
+                        row -> row.job().unfinished().map(HistoryRow::idOf).orElse(null))
                 .field("paused", row -> row.job().paused())
                 .field("runRequested", row -> row.job().runRequested())
                 .field(

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Lists, triggers, cancels, pauses and resumes scheduled jobs. */
@@ -88,7 +89,8 @@ public final class JobsCommand implements Callable<Integer> {
             JobRun run = row.run();
             if (run != null && !run.stackTrace().isEmpty()) {
                 printer.printLine(Color.NONE, "");
-                printer.printLine(Color.NONE, "The run of " + row.shortTime() + " failed on " + run.instance() + ":");
+                String how = run.isCancelled() ? " was cancelled on " : " failed on ";
+                printer.printLine(Color.NONE, "The run of " + row.shortTime() + how + run.instance() + ":");
                 // Indent the lines, so that they cannot pass for this command's own.
                 run.stackTrace().lines().forEach(line -> printer.printLine(Color.NONE, "  " + line));
             }
@@ -116,11 +118,19 @@ public final class JobsCommand implements Callable<Integer> {
     @Command(
             name = "cancel",
             description = "Interrupts the current run, or drops its pending retry. Later runs are not affected.")
-    int cancel(@Parameters(paramLabel = "JOB", description = JOB_HELP) String path) throws InterruptedException {
-        boolean accepted = JobInspector.on(baton.client()).job(path).cancel();
+    int cancel(
+            @Parameters(paramLabel = "JOB", description = JOB_HELP) String path,
+            @Option(names = "--run", paramLabel = "RUN", description = "Cancel only this run of the job's history.")
+                    @Nullable
+                    String run)
+            throws InterruptedException {
+        boolean accepted = JobRow.cancel(JobInspector.on(baton.client()).job(path), run);
+        String refusal = run == null
+                ? path + " has no run left to cancel."
+                : "Run " + run + " of " + path + " is not in progress, or has already been cancelled.";
         baton.printer()
                 .print(
-                        accepted ? "Cancelled the current run of " + path + "." : path + " has no run left to cancel.",
+                        accepted ? "Cancelled the current run of " + path + "." : refusal,
                         Map.of("job", path, "accepted", accepted));
         return ExitCode.OK;
     }

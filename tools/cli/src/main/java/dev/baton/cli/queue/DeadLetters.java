@@ -5,14 +5,11 @@ import dev.baton.cli.output.Table;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.queue.DeadLetter;
 import dev.baton.recipes.queue.WorkQueue;
-import java.util.LinkedHashMap;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** The dead letters of one queue, for {@code baton queues} and the console. */
 public final class DeadLetters implements AutoCloseable {
@@ -22,10 +19,6 @@ public final class DeadLetters implements AutoCloseable {
     /** @throws dev.baton.cli.CommandException if there is no queue at the path */
     public DeadLetters(BatonClient client, String path) {
         this.queue = new Queues(client, path).open(path);
-    }
-
-    int count() {
-        return queue.status().deadLetters();
     }
 
     /** Returns the dead letters that the client is permitted to read, oldest first. */
@@ -43,39 +36,15 @@ public final class DeadLetters implements AutoCloseable {
         return queue.requeueDeadLetters();
     }
 
-    /** Requeues the dead letters with these IDs, and returns how many of them still existed. */
-    public int requeue(List<String> ids) {
-        return change(ids, queue::requeueDeadLetter);
+    /** Requeues or deletes exactly the dead letters with these {@link #referenceOf references}, and returns how many still existed. */
+    public int change(Collection<String> references, boolean purge) {
+        Set<String> chosen = Set.copyOf(references);
+        return queue.changeReadableDeadLetters(letter -> chosen.contains(referenceOf(letter)), purge);
     }
 
-    /**
-     * Deletes the dead letters with these IDs, and returns how many of them still existed. There is no way to purge
-     * all, which would also delete those that have arrived since the operator looked.
-     */
-    public int purge(List<String> ids) {
-        return change(ids, queue::purgeDeadLetter);
-    }
-
-    /** Requeues or deletes exactly these dead letters in one pass, and returns how many of them still existed. */
-    int change(List<DeadLetter<String>> letters, boolean purge) {
-        Set<List<Object>> chosen = letters.stream().map(DeadLetters::identityOf).collect(Collectors.toSet());
-        Predicate<DeadLetter<String>> isChosen = letter -> chosen.contains(identityOf(letter));
-        return purge ? queue.purgeDeadLetters(isChosen) : queue.requeueDeadLetters(isChosen);
-    }
-
-    private static List<Object> identityOf(DeadLetter<?> letter) {
-        return List.of(letter.id(), letter.failedAt());
-    }
-
-    private static int change(List<String> ids, Predicate<String> change) {
-        // IDs can repeat if the queue's znode was recreated, and one call handles all dead letters with the same ID.
-        Map<String, Integer> countsById = new LinkedHashMap<>();
-        ids.forEach(id -> countsById.merge(id, 1, Integer::sum));
-        int count = 0;
-        for (Map.Entry<String, Integer> same : countsById.entrySet()) {
-            count += change.test(same.getKey()) ? same.getValue() : 0;
-        }
-        return count;
+    /** Returns a text that identifies a dead letter. Its ID alone repeats after the queue's znode has been recreated. */
+    static String referenceOf(DeadLetter<?> letter) {
+        return letter.id() + "@" + letter.failedAt().toEpochMilli();
     }
 
     @Override
@@ -85,7 +54,11 @@ public final class DeadLetters implements AutoCloseable {
 
     /** Returns the columns and fields of a dead letter. */
     public static Table<DeadLetter<String>> table() {
-        return FailedItems.table(columns -> columns.column(
-                "AGE", "failedAt", letter -> letter.failedAt().toString(), letter -> Printer.age(letter.failedAt())));
+        return FailedItems.<DeadLetter<String>>table(columns -> columns.column(
+                        "AGE",
+                        "failedAt",
+                        letter -> letter.failedAt().toString(),
+                        letter -> Printer.age(letter.failedAt())))
+                .field("reference", DeadLetters::referenceOf);
     }
 }

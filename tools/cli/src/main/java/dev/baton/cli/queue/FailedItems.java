@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Prints dead letters and the items that are being retried. */
-final class FailedItems {
+public final class FailedItems {
     private static final int VALUE_CHARS_MAX = 100;
 
     /** Enough for the root cause, which comes first. The column is the last one, so it can be wide. */
@@ -37,7 +37,8 @@ final class FailedItems {
                 .field("stackTrace", item -> nullIfEmpty(item.stackTrace()));
     }
 
-    static Table<RetryingItem<String>> tableOfRetries() {
+    /** Returns the columns and fields of an item that is being retried. */
+    public static Table<RetryingItem<String>> tableOfRetries() {
         return table(columns -> columns.column(
                         "FAILING",
                         "failingSince",

@@ -2,7 +2,10 @@ package dev.baton.cli.queue;
 
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.recipes.queue.DeadLetter;
 import dev.baton.recipes.queue.FailedItem;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -10,9 +13,11 @@ import picocli.CommandLine.Option;
 
 /** The options that select among dead letters or the items that are being retried. An item must match all of them. */
 final class ItemFilter {
-    @Option(names = "--id", paramLabel = "ID", description = "Select the item with this ID. Default: all.")
-    @Nullable
-    String id;
+    @Option(
+            names = "--id",
+            paramLabel = "ID",
+            description = "Select the item with this ID. Can be repeated. Default: all.")
+    List<String> ids = new ArrayList<>();
 
     @Option(names = "--key", paramLabel = "KEY", description = "Select the tasks with exactly this key.")
     private @Nullable String key;
@@ -25,15 +30,17 @@ final class ItemFilter {
 
     /** Returns whether any option is given. An empty one would select everything, and is likely an unset variable. */
     boolean isGiven() {
-        if (Stream.of(id, key, keyPrefix, error).anyMatch(""::equals)) {
+        if (ids.contains("") || Stream.of(key, keyPrefix, error).anyMatch(""::equals)) {
             throw new CommandException(ExitCode.USAGE, "A filter must not be empty. Omit it to select all items.");
         }
-        return Stream.of(id, key, keyPrefix, error).anyMatch(Objects::nonNull);
+        return !ids.isEmpty() || Stream.of(key, keyPrefix, error).anyMatch(Objects::nonNull);
     }
 
     boolean matches(FailedItem<?> item) {
         String itemKey = item.key().orElse("");
-        return (id == null || item.id().equals(id))
+        return (ids.isEmpty()
+                        || ids.contains(item.id())
+                        || (item instanceof DeadLetter<?> letter && ids.contains(DeadLetters.referenceOf(letter))))
                 && (key == null || itemKey.equals(key))
                 && (keyPrefix == null || itemKey.startsWith(keyPrefix))
                 && (error == null || item.lastError().contains(error));

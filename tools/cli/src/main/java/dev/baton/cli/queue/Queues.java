@@ -105,7 +105,7 @@ public final class Queues {
      *
      * @throws CommandException if there is no such queue
      */
-    WorkQueue<String> open(String path) {
+    public WorkQueue<String> open(String path) {
         if (!queues.contains(path)) {
             Subtree.requireNone(refused);
             throw new CommandException(

@@ -50,7 +50,7 @@ public final class QueuesCommand implements Callable<Integer> {
     @Option(names = "--retrying", description = "List the items that are being retried.")
     private boolean retrying;
 
-    @Option(names = "--retry-now", description = "End the backoff of all items that wait for a retry.")
+    @Option(names = "--retry-now", description = "End the backoff of the items that wait for a retry.")
     private boolean retryNow;
 
     @Option(names = "--dead", description = "List the queue's dead letters.")
@@ -82,9 +82,10 @@ public final class QueuesCommand implements Callable<Integer> {
                     ExitCode.USAGE,
                     "Use exactly one of --pause, --resume, --retrying, --retry-now, --dead, --requeue and --purge.");
         }
-        if (filter.isGiven() && !(retrying || dead || requeue || purge)) {
+        if (filter.isGiven() && !(retrying || retryNow || dead || requeue || purge)) {
             throw new CommandException(
-                    ExitCode.USAGE, "A filter needs exactly one of --retrying, --dead, --requeue and --purge.");
+                    ExitCode.USAGE,
+                    "A filter needs exactly one of --retrying, --retry-now, --dead, --requeue and --purge.");
         }
         BatonClient client = baton.client();
         if (actions == 0) {
@@ -105,12 +106,14 @@ public final class QueuesCommand implements Callable<Integer> {
     private void operate(WorkQueue<String> queue) {
         Printer printer = baton.printer();
         if (retrying) {
-            List<RetryingItem<String>> items =
-                    queue.retryingItems().stream().filter(filter::matches).toList();
+            List<RetryingItem<String>> items = retryingItems(queue);
             FailedItems.print(printer, FailedItems.tableOfRetries(), items);
             noteIfEmpty(items, "items that are being retried");
         } else if (retryNow) {
-            int count = queue.retryNow();
+            int count = filter.isGiven()
+                    ? queue.retryNow(
+                            retryingItems(queue).stream().map(RetryingItem::id).toList())
+                    : queue.retryNow();
             printer.print("Ended the backoff of " + count + " items.", Map.of("count", count));
             if (queue.status().paused()) {
                 baton.printNote("The queue is paused, so they wait for --resume.");
@@ -122,6 +125,10 @@ public final class QueuesCommand implements Callable<Integer> {
                     : (changed ? "is running again" : "was not paused");
             printer.print("The queue " + path + " " + state + ".", Map.of("paused", pause, "changed", changed));
         }
+    }
+
+    private List<RetryingItem<String>> retryingItems(WorkQueue<String> queue) {
+        return queue.retryingItems().stream().filter(filter::matches).toList();
     }
 
     private void noteIfEmpty(List<?> items, String kind) {
@@ -150,8 +157,8 @@ public final class QueuesCommand implements Callable<Integer> {
     }
 
     private void deadLetters(DeadLetters all) {
-        if (requeue && !filter.isGiven()) {
-            confirm(all.count());
+        // Without --yes, only the dead letters that the question has counted are requeued.
+        if (requeue && yes && !filter.isGiven()) {
             report(all.requeueAll());
             return;
         }
@@ -161,9 +168,10 @@ public final class QueuesCommand implements Callable<Integer> {
             FailedItems.print(baton.printer(), DeadLetters.table(), letters);
         }
         Subtree.requireNone(all.refused());
-        if (letters.isEmpty() && filter.id != null) {
+        if (letters.isEmpty() && !filter.ids.isEmpty()) {
             throw new CommandException(
-                    ExitCode.NO_ZNODE, "The queue " + path + " has no dead letter " + filter.id + ".");
+                    ExitCode.NO_ZNODE,
+                    "The queue " + path + " has no dead letter " + String.join(" or ", filter.ids) + ".");
         }
         if (dead) {
             if (letters.isEmpty()) {
@@ -173,7 +181,7 @@ public final class QueuesCommand implements Callable<Integer> {
             return;
         }
         confirm(letters.size());
-        report(all.change(letters, purge));
+        report(all.change(letters.stream().map(DeadLetters::referenceOf).toList(), purge));
     }
 
     private void confirm(int count) {

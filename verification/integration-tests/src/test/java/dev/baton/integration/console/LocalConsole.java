@@ -8,6 +8,8 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Runs {@code baton console} on a thread. */
 final class LocalConsole implements AutoCloseable {
@@ -15,9 +17,10 @@ final class LocalConsole implements AutoCloseable {
     private final StringWriter output = new StringWriter();
     private final Thread thread;
 
-    LocalConsole(Terminal terminal, String name) {
-        thread = new Thread(
-                () -> terminal.run(output, "console", "--port", Integer.toString(port), "--name", name), "console");
+    LocalConsole(Terminal terminal, String name, String... options) {
+        List<String> words = new ArrayList<>(List.of("console", "--port", Integer.toString(port), "--name", name));
+        words.addAll(List.of(options));
+        thread = new Thread(() -> terminal.run(output, words.toArray(String[]::new)), "console");
         thread.start();
         await("the console").atMost(Duration.ofSeconds(60)).ignoreExceptions().until(() -> {
             new Socket(InetAddress.getLoopbackAddress(), port).close();
