@@ -74,6 +74,11 @@
       <artifactId>jackson-databind</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- For PostgreSQL, and for servers in containers. -->
     <dependency>
       <groupId>dev.baton</groupId>

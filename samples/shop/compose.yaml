@@ -27,6 +27,7 @@ services:
     volumes: ["./inventory/target/inventory.jar:/app.jar:ro"]
     command: java -jar /app.jar
     depends_on: { database: { condition: service_healthy } }
+    hostname: inventory-1
     ports: ["127.0.0.1:8081:8080"]
     environment: &inventory-settings
       BATON_CONNECT_STRING: zoo1:2181,zoo2:2181,zoo3:2181
@@ -34,6 +35,7 @@ services:
       SPRING_DATASOURCE_URL: jdbc:postgresql://database/shop?user=shop&password=shop
   inventory-2:
     <<: *inventory
+    hostname: inventory-2
     ports: ["127.0.0.1:8082:8080"]
     environment: { <<: *inventory-settings, BATON_DISCOVERY_INSTANCE_ID: inventory-2 }
 
@@ -42,12 +44,16 @@ services:
     volumes: ["./orders/target/orders.jar:/app.jar:ro"]
     command: java -jar /app.jar
     depends_on: { database: { condition: service_healthy } }
+    hostname: orders-1
     ports: ["127.0.0.1:8083:8080"]
     environment: &orders-settings
       BATON_CONNECT_STRING: zoo1:2181,zoo2:2181,zoo3:2181
       BATON_DISCOVERY_INSTANCE_ID: orders-1
       SPRING_DATASOURCE_URL: jdbc:postgresql://database/shop?user=shop&password=shop
+      # Lets the console list, run and cancel tasks. Outside a demo, protect the endpoint with Spring Security first.
+      MANAGEMENT_ENDPOINT_BATON_ACCESS: unrestricted
   orders-2:
     <<: *orders
+    hostname: orders-2
     ports: ["127.0.0.1:8084:8080"]
     environment: { <<: *orders-settings, BATON_DISCOVERY_INSTANCE_ID: orders-2 }

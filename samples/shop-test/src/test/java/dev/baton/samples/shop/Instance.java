@@ -121,6 +121,10 @@ final class Instance implements AutoCloseable {
                 .thenApply(response -> new Answer(response.statusCode(), response.body()));
     }
 
+    int port() {
+        return port;
+    }
+
     JavaProcess process() {
         return process;
     }

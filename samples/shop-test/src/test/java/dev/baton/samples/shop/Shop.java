@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /** A copy of {@code samples/shop}, built and started the way a user would, but without containers. */
 final class Shop implements AutoCloseable {
-    private static final Path CHECKOUT = Path.of("..", "..").toAbsolutePath().normalize();
+    static final Path CHECKOUT = Path.of("..", "..").toAbsolutePath().normalize();
     private static final List<String> INSTANCES = List.of("inventory-1", "inventory-2", "orders-1", "orders-2");
     private static final String CONFIGURATION = "/config/inventory/";
 
