@@ -1,5 +1,8 @@
 package dev.baton.server.admin;
 
+import dev.baton.server.admin.contract.About;
+import dev.baton.server.admin.contract.Settings.Setting;
+import dev.baton.server.admin.contract.TextFormat;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.ensemble.EnsembleMember.ClientAddress;
@@ -8,50 +11,44 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The commands that tell the web console which ensemble it is showing, and to whom. */
+/** The {@code about} command, which tells the web console which ensemble it is showing. */
 final class AboutCommand {
     /** The options that can name an ensemble, in order of preference. */
     private static final List<String> NAME_OPTIONS = List.of("admin.displayName", "ensembleName", "ensembleAuthName");
 
     private AboutCommand() {}
 
-    static JsonObject json(AdminContext context) {
-        String name = firstValue(context, NAME_OPTIONS);
+    static About about(AdminContext context) {
         EnsembleConfig config = context.view().ensembleConfig();
         List<String> hosts = config == null
                 ? List.of(LocalHost.hostName())
                 : config.members().values().stream().map(EnsembleMember::host).toList();
         boolean secure = context.info().clientAddress().isEmpty();
-        String port = firstValue(context, List.of(secure ? "secureClientPort" : "clientPort"));
+        int port = context.clientPort(secure);
         String connect = config == null
-                ? address(LocalHost.hostName(), port)
+                ? TextFormat.address(ownHost(context, secure), port)
                 : config.members().values().stream()
                         .map(member -> {
                             ClientAddress listed = secure ? member.secureClient() : member.client();
-                            return address(member.host(), listed.isPresent() ? listed.port() : port);
+                            return TextFormat.address(member.host(), listed.isPresent() ? listed.port() : port);
                         })
                         .distinct()
                         .collect(Collectors.joining(","));
         // Only 'baton console' has a client, which it takes to show recipes and to change znodes.
-        List<String> unsupported =
-                new ArrayList<>(List.of("jobs", "queues", "tasks", "services", "write_znode", "release_lock"));
+        List<String> unsupported = new ArrayList<>(
+                List.of("jobs", "queues", "tasks", "services", "write_znode", "release_lock", "search_locks"));
         if (config == null) {
             unsupported.add("members");
         }
-        return new JsonObject()
-                .with("name", name)
-                .with("hosts", hosts)
-                .with("connect", connect)
-                .with("unsupported", unsupported);
+        String name = firstValue(context, NAME_OPTIONS);
+        return new About(
+                name, hosts, connect, secure, null, null, context.info().serverId(), unsupported);
     }
 
-    /** Tells whether the operator is the super user, or an administrator whom the ACL of the root znode names. */
-    static JsonObject identity(AdminContext context) {
-        return new JsonObject().with("verified", context.tree().isVerified());
-    }
-
-    private static String address(String host, Object port) {
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    /** Returns the host on which this server accepts clients. */
+    private static String ownHost(AdminContext context, boolean secure) {
+        String bound = firstValue(context, List.of(secure ? "secureClientPortAddress" : "clientPortAddress"));
+        return bound.matches("[0.:]*") ? LocalHost.hostName() : bound;
     }
 
     /** Returns the value of the first of the options that is set, or an empty string. */

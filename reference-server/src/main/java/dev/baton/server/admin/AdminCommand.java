@@ -79,6 +79,11 @@ public record AdminCommand<R>(
                 json.andThen(CommandAnswer::of));
     }
 
+    /** Returns a command whose result is its answer. */
+    static AdminCommand<Record> of(String names, Access access, Function<AdminContext, Record> run) {
+        return of(names, access, run, JsonObject::of);
+    }
+
     /** Returns a command that completes asynchronously. */
     static <R> AdminCommand<R> ofFuture(
             String names,

@@ -1,5 +1,6 @@
 package dev.baton.server.admin;
 
+import dev.baton.server.admin.contract.MemberReport;
 import dev.baton.server.statemachine.OperatorTree;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.stats.ServerMode;
@@ -20,9 +21,6 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
 
     private static final int LIST_BYTES_MAX = 8 << 20;
 
-    /** The response to most commands while a member has no leader, in Apache ZooKeeper's wording. */
-    static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
-
     boolean isServing() {
         return view.ensemble().mode() != ServerMode.NOT_SERVING;
     }
@@ -36,7 +34,7 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
                     ? "Catching up: with member " + view.ensemble().leader() + "\n"
                     : "";
             String reasons = catchingUp + waiting() + dataProblem() + HealthCommands.lines(view);
-            throw AdminException.unavailable((NOT_SERVING + "\n" + reasons).strip());
+            throw AdminException.unavailable((MemberReport.NOT_SERVING + "\n" + reasons).strip());
         }
     }
 
@@ -50,6 +48,13 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
     String dataProblem() {
         String problem = view.dataProblem();
         return problem == null ? "" : "Data problem: " + problem + "\n";
+    }
+
+    /** Returns the port on which this server accepts clients with or without TLS, or -1 if it has none. */
+    int clientPort(boolean secure) {
+        return info.configuration(files).get(secure ? "secureClientPort" : "clientPort") instanceof Integer port
+                ? port
+                : -1;
     }
 
     /** Returns this server's role, under the name that monitoring tools expect. */

@@ -15,6 +15,10 @@ public record CommandAnswer(
         JsonObject json,
         Map<String, String> headers,
         @Nullable Path file) {
+    static CommandAnswer of(Record answer) {
+        return of(JsonObject.of(answer));
+    }
+
     static CommandAnswer of(JsonObject json) {
         return new CommandAnswer(json, Map.of(), null);
     }

@@ -8,7 +8,9 @@ import static dev.baton.server.admin.AdminCommand.Access.OPEN;
 import static dev.baton.server.admin.AdminCommand.Access.SESSIONS;
 import static dev.baton.server.admin.AdminCommand.Access.ZNODES;
 
-import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.admin.contract.HealthReport;
+import dev.baton.server.admin.contract.Identity;
+import dev.baton.server.admin.contract.Settings;
 import dev.baton.server.stats.ServerMode;
 import java.util.HashMap;
 import java.util.List;
@@ -73,26 +75,26 @@ public final class CommandTable {
                     "system_properties sysp", DETAILS, ProcessCommands::systemProperties, ProcessCommands::textsJson),
             AdminCommand.of("leader lead", OPEN, EnsembleCommands::ensemble, EnsembleCommands::leader),
             AdminCommand.of("observers obsr", OPEN, EnsembleCommands::ensemble, EnsembleCommands::observers),
-            AdminCommand.of("voting_view", OPEN, EnsembleCommands::ensemble, EnsembleCommands::votingView),
+            AdminCommand.of("voting_view", OPEN, c -> EnsembleCommands.votingView(EnsembleCommands.ensemble(c))),
             AdminCommand.of("zabstate", OPEN, EnsembleCommands::ensemble, EnsembleCommands::zabState),
-            AdminCommand.of("members", OPEN, EnsembleCommands::ensemble, EnsembleCommands::members),
-            AdminCommand.of("health", OPEN, c -> c.view().verdict(), HealthCommands::json),
-            AdminCommand.of("member_summary", OPEN, CommandTable::memberSummary, json -> json),
+            AdminCommand.of("members", OPEN, c -> EnsembleCommands.members(EnsembleCommands.ensemble(c))),
+            AdminCommand.of("health", OPEN, c -> HealthReport.of(c.view().verdict())),
+            AdminCommand.of("member_summary", OPEN, HealthCommands::summary),
             AdminCommand.of("limits", OPEN, c -> c.view().limits(), LimitCommands::json),
             AdminCommand.of("sessions", SESSIONS, SessionCommands::dump, SessionCommands::list),
-            AdminCommand.of("settings", DETAILS, c -> c.info().settings(), Setting::json),
-            AdminCommand.of("about", OPEN, AboutCommand::json, json -> json),
-            AdminCommand.of("identity", ZNODES, AboutCommand::identity, json -> json),
+            AdminCommand.of("settings", DETAILS, c -> new Settings(c.info().settings())),
+            AdminCommand.of("about", OPEN, AboutCommand::about),
+            AdminCommand.of("identity", ZNODES, c -> new Identity(c.tree().isVerified())),
             AdminCommand.of("slow", SESSIONS, c -> c.info().events().slowWrites(), EventRecorder::slowJson),
             AdminCommand.of("events", OPEN, c -> c.info().events().history(), EventRecorder::historyJson),
             AdminCommand.of("trends", OPEN, c -> c.view().trends().view(), TrendCommands::json),
-            AdminCommand.of("locks", ZNODES, ZnodeCommands::participants, ZnodeCommands::locksJson),
-            AdminCommand.of("znode", ZNODES, ZnodeCommands::znode, ZnodeCommands::json),
+            AdminCommand.of("locks", ZNODES, ZnodeCommands::locks, locks -> JsonObject.of(locks.get())),
+            AdminCommand.of("znode", ZNODES, ZnodeCommands::znode, znode -> JsonObject.of(znode.get())),
             AdminCommand.ofFuture("history", ZNODES, HistoryCommands::history, HistoryCommands::answer),
             AdminCommand.ofFuture("backups", DETAILS, c -> c.info().storedData().backups(c), BackupList::answer),
             AdminCommand.ofFuture("expire_session", CHANGE, SessionEnds::expire, CommandAnswer::of),
             AdminCommand.of("log_level", CHANGE, LogLevels::change, json -> json),
-            AdminCommand.ofFuture("move_leader", CHANGE, LeaderMoves::move, LeaderMoves::answer),
+            AdminCommand.ofFuture("move_leader", CHANGE, LeaderMoves::move, CommandAnswer::of),
             AdminCommand.of("shed_connections shed", CHANGE, ConnectionCommands::shed, json -> json),
             AdminCommand.ofFuture("snapshot snap", EXPORT, Snapshots::take, Snapshots::answer),
             AdminCommand.ofFuture("restore rest", IMPORT, Snapshots::restore, Snapshots::restored));
@@ -141,31 +143,6 @@ public final class CommandTable {
     /** Returns whether a member may relay a command to another member. Neither credentials nor files are relayed. */
     static boolean isRelayable(AdminCommand<?> command) {
         return command.access() != ZNODES && command.access() != EXPORT && command.access() != IMPORT;
-    }
-
-    /** Describes this member and its view of the ensemble, for {@code baton status}. */
-    private static JsonObject memberSummary(AdminContext context) {
-        String srvr;
-        try {
-            srvr = StatsCommands.text(StatsCommands.withoutConnections(context));
-        } catch (AdminException notServing) {
-            srvr = notServing.getMessage();
-        }
-        Map<String, Object> settings = context.info().configuration(context.files());
-        EnsembleConfig config = context.view().ensembleConfig();
-        return new JsonObject()
-                .with("server_id", context.info().serverId())
-                .with("time_millis", System.currentTimeMillis())
-                .with("srvr", srvr)
-                .with("client_port", settings.get("clientPort"))
-                .with("secure_client_port", settings.get("secureClientPort"))
-                .with("config", config == null ? "" : config.text())
-                .with("file_config", context.info().fileConfiguration())
-                .withAll(HealthCommands.json(context.view().verdict()))
-                .withAll(
-                        config == null
-                                ? new JsonObject()
-                                : EnsembleCommands.members(EnsembleCommands.ensemble(context)));
     }
 
     /** Returns the command with this four-letter word, or null. */

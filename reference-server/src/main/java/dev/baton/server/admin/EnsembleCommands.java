@@ -1,5 +1,8 @@
 package dev.baton.server.admin;
 
+import dev.baton.server.admin.contract.Members;
+import dev.baton.server.admin.contract.TextFormat;
+import dev.baton.server.admin.contract.VotingView;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.ensemble.EnsembleMember.Address;
@@ -10,7 +13,6 @@ import dev.baton.server.stats.EnsembleStats;
 import dev.baton.server.stats.MemberStatus;
 import dev.baton.server.stats.ServerMode;
 import dev.baton.server.zab.log.Zxid;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -72,31 +74,17 @@ final class EnsembleCommands {
                 ? List.of()
                 : ensemble.others().stream()
                         .filter(other -> !other.voter() && other.presence() == Presence.SERVING)
-                        .map(other -> member(ensemble, other))
+                        .map(other -> JsonObject.of(member(ensemble, other)))
                         .toList();
         return new JsonObject().with("synced_observers", observers.size()).with("observers", observers);
     }
 
-    static JsonObject votingView(Ensemble ensemble) {
-        JsonObject voters = new JsonObject();
-        for (EnsembleMember member : ensemble.config().members().values()) {
-            if (member.voter()) {
-                voters.with(
-                        Long.toString(member.serverId()),
-                        new JsonObject()
-                                .with("server_addresses", texts(member, Address::quorumPort))
-                                .with("election_addresses", texts(member, Address::electionPort))
-                                .with("client_address", clientAddress(ensemble, member))
-                                .with("learner_type", "participant"));
-            }
-        }
-        return new JsonObject().with("current_config", voters);
-    }
-
-    private static String clientAddress(Ensemble ensemble, EnsembleMember member) {
-        return member.serverId() == ensemble.self()
-                ? ensemble.clientAddress()
-                : member.client().text();
+    static VotingView votingView(Ensemble ensemble) {
+        return VotingView.of(
+                ensemble.config().members().values(),
+                member -> member.serverId() == ensemble.self()
+                        ? ensemble.clientAddress()
+                        : member.client().text());
     }
 
     static JsonObject zabState(Ensemble ensemble) {
@@ -114,15 +102,9 @@ final class EnsembleCommands {
                 .with("zabstate", ensemble.stats().phase().name().toLowerCase(Locale.ROOT));
     }
 
-    private static List<String> texts(EnsembleMember member, ToIntFunction<Address> port) {
-        return member.addresses().stream()
-                .map(one -> address(one.host(), port.applyAsInt(one)))
-                .toList();
-    }
-
     /** Describes the addresses of this member as Apache ZooKeeper does. All of them are reported as reachable. */
     private static JsonObject addresses(EnsembleMember self, ToIntFunction<Address> port) {
-        List<String> all = texts(self, port);
+        List<String> all = VotingView.addresses(self, port);
         List<Integer> ports =
                 self.addresses().stream().map(port::applyAsInt).distinct().toList();
         return new JsonObject()
@@ -130,7 +112,9 @@ final class EnsembleCommands {
                 .with("all_addresses", all)
                 .with(
                         "wildcard_addresses",
-                        ports.stream().map(one -> address("0.0.0.0", one)).toList())
+                        ports.stream()
+                                .map(one -> TextFormat.address("0.0.0.0", one))
+                                .toList())
                 .with("all_ports", ports)
                 .with("all_host_strings", self.hosts())
                 .with("reachable_address", all.get(0))
@@ -141,38 +125,33 @@ final class EnsembleCommands {
     }
 
     /** Lists all other members, with their problems and, on the leader, their lag. */
-    static JsonObject members(Ensemble ensemble) {
-        List<JsonObject> members = new ArrayList<>();
-        ensemble.others().forEach(other -> members.add(member(ensemble, other)));
+    static Members members(Ensemble ensemble) {
         EnsembleMember self = ensemble.config().members().get(ensemble.self());
-        return new JsonObject()
-                .with("self", ensemble.self())
-                .with("self_address", self == null ? null : address(self.host(), self.quorumPort()))
-                .with("self_voter", self != null && self.voter())
-                .with("self_conditions", HealthCommands.labels(ensemble.conditions()))
-                .with("leader", ensemble.stats().leader())
-                .with("ready", ensemble.stats().isReady())
-                .with("members", members);
+        return new Members(
+                ensemble.self(),
+                self == null ? null : TextFormat.address(self.host(), self.quorumPort()),
+                self != null && self.voter(),
+                ensemble.conditions(),
+                ensemble.stats().leader(),
+                ensemble.stats().isReady(),
+                ensemble.others().stream().map(other -> member(ensemble, other)).toList());
     }
 
-    private static JsonObject member(Ensemble ensemble, MemberStatus other) {
-        JsonObject json = new JsonObject()
-                .with("id", other.id())
-                .with("address", other.address())
-                .with("voter", other.voter())
-                .with("leader", other.id() == ensemble.stats().leader())
-                .with("state", other.presence().label())
-                .with("reachable", other.reachable())
-                .with("conditions", HealthCommands.labels(other.conditions()))
-                .with("problem", other.problem())
-                .with("last_problem", other.lastProblem())
-                .with("since_millis", other.sinceMillis());
-        return ensemble.stats().mode() == ServerMode.LEADER && other.lagCount() != MemberStatus.NO_LAG
-                ? json.with("lag_transactions", other.lagCount()).with("lag_millis", other.lagMillis())
-                : json;
-    }
-
-    private static String address(String host, int port) {
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
+    private static Members.Row member(Ensemble ensemble, MemberStatus other) {
+        boolean hasLag = ensemble.stats().mode() == ServerMode.LEADER && other.lagCount() != MemberStatus.NO_LAG;
+        return new Members.Row(
+                other.id(),
+                other.address(),
+                other.voter(),
+                other.id() == ensemble.stats().leader(),
+                other.presence(),
+                other.reachable(),
+                other.conditions(),
+                other.problem(),
+                other.lastProblem(),
+                other.sinceMillis(),
+                hasLag ? other.lagCount() : null,
+                hasLag ? other.lagMillis() : null,
+                null);
     }
 }

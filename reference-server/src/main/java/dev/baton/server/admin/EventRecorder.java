@@ -1,5 +1,6 @@
 package dev.baton.server.admin;
 
+import dev.baton.server.admin.contract.TextFormat;
 import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.stats.ServerMode;
 import java.util.ArrayDeque;

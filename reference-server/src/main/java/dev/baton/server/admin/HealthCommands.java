@@ -1,33 +1,57 @@
 package dev.baton.server.admin;
 
+import dev.baton.server.admin.contract.MemberReport;
+import dev.baton.server.admin.contract.MemberSummary;
+import dev.baton.server.admin.contract.Members;
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.health.Condition;
 import dev.baton.server.health.Verdict;
 import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.zab.Wait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
-/** Reports this member's {@link Verdict} and conditions: as the {@code health} command, as metrics, and in {@code srvr}. */
+/** Reports this member's {@link Verdict} and conditions: in {@code member_summary}, as metrics, and in {@code srvr}. */
 final class HealthCommands {
     private HealthCommands() {}
 
-    static JsonObject json(Verdict verdict) {
-        return new JsonObject()
-                .with("level", verdict.level().label())
-                .with("spare_voters", verdict.spare())
-                .with(
-                        "findings",
-                        verdict.findings().stream().map(HealthCommands::finding).toList());
+    /** Describes this member and its view of the ensemble, for {@code baton status}. */
+    static MemberSummary summary(AdminContext context) {
+        EnsembleConfig config = context.view().ensembleConfig();
+        Members members = config == null ? null : EnsembleCommands.members(EnsembleCommands.ensemble(context));
+        Verdict verdict = context.view().verdict();
+        return new MemberSummary(
+                context.info().serverId(),
+                System.currentTimeMillis(),
+                report(context),
+                null,
+                context.clientPort(false),
+                context.clientPort(true),
+                config == null ? "" : config.text(),
+                context.info().fileConfiguration(),
+                verdict.spare(),
+                verdict.findings(),
+                members == null ? null : members.leader(),
+                members == null ? null : members.members());
     }
 
-    private static JsonObject finding(Verdict.Finding finding) {
-        Condition condition = finding.condition();
-        return new JsonObject()
-                .with("level", finding.level().label())
-                .with("sentence", finding.sentence())
-                .with("detail", finding.detail())
-                .with("condition", condition == null ? null : condition.label());
+    /** Reports what {@code srvr} does, so that the tool shows the same through either port. */
+    private static MemberReport report(AdminContext context) {
+        ServerView view = context.view();
+        boolean serving = context.isServing();
+        Wait wait = view.ensemble().waiting();
+        return new MemberReport(
+                view.ensemble().mode(),
+                serving ? context.info().version() : null,
+                serving ? view.serverStats().lastZxid() : -1,
+                serving ? Long.valueOf(view.serverStats().connectionCount()) : null,
+                view.conditions(),
+                !serving && view.isCatchingUp(),
+                wait == null ? null : wait.text(),
+                view.dataProblem(),
+                view.networkProblem());
     }
 
     static List<Metric> metrics(ServerView view) {
@@ -51,16 +75,8 @@ final class HealthCommands {
     static String lines(ServerView view) {
         Set<Condition> conditions = view.conditions();
         String network = view.networkProblem();
-        return (conditions.isEmpty() ? "" : "Conditions: " + String.join(" ", labelsOf(conditions)) + "\n")
+        String labels = conditions.stream().map(Condition::label).collect(Collectors.joining(" "));
+        return (conditions.isEmpty() ? "" : "Conditions: " + labels + "\n")
                 + (network == null ? "" : "Network: " + network + "\n");
-    }
-
-    /** Returns the names of the conditions, or null if they are unknown. */
-    static @Nullable List<String> labels(@Nullable Set<Condition> conditions) {
-        return conditions == null ? null : labelsOf(conditions);
-    }
-
-    private static List<String> labelsOf(Set<Condition> conditions) {
-        return conditions.stream().map(Condition::label).toList();
     }
 }

@@ -1,6 +1,7 @@
 package dev.baton.server.admin;
 
 import dev.baton.data.Perms;
+import dev.baton.server.admin.contract.TextFormat;
 import dev.baton.server.backup.Change;
 import dev.baton.server.backup.ZnodeHistory;
 import dev.baton.server.statemachine.OperatorTree;
@@ -108,7 +109,7 @@ final class HistoryCommands {
         return new JsonObject()
                 .with("zxid", TextFormat.hex(state.zxid()))
                 .with("time", state.timeMillis())
-                .with("data", ZnodeCommands.text(state.data()));
+                .with("data", TextFormat.base64(state.data()));
     }
 
     private static JsonObject changeJson(Change change, boolean sessions) {
@@ -116,7 +117,7 @@ final class HistoryCommands {
                 .with("zxid", TextFormat.hex(change.zxid()))
                 .with("time", change.time().toEpochMilli())
                 .with("operation", change.operation().label())
-                .with("data", ZnodeCommands.text(change.data()));
+                .with("data", TextFormat.base64(change.data()));
         return sessions
                 ? json.with("session_id", change.session() == 0 ? null : TextFormat.hex(change.session()))
                 : json;

@@ -1,21 +1,27 @@
 package dev.baton.server.admin;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.ByteArrayInputStream;
+import dev.baton.server.admin.contract.Fields;
+import dev.baton.server.admin.contract.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Collection;
+import java.util.AbstractMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of a JSON object, in order. Values are strings, numbers, booleans, null, objects, maps and lists. */
-public final class JsonObject {
-    private static final JsonFactory FACTORY = new JsonFactory();
-
+/**
+ * The fields of a JSON object, in order. An answer is built from them if it imitates Apache ZooKeeper, or if only the
+ * server writes it and only the browser reads it. The others are records in {@code contract}.
+ */
+public final class JsonObject extends AbstractMap<String, @Nullable Object> {
     private final Map<String, @Nullable Object> members = new LinkedHashMap<>();
+
+    static JsonObject of(Record answer) {
+        return new JsonObject().withAll(Fields.of(answer));
+    }
 
     /** Adds a field, and returns this object. */
     public JsonObject with(String name, @Nullable Object value) {
@@ -24,54 +30,25 @@ public final class JsonObject {
     }
 
     /** Adds all fields of another object. */
-    JsonObject withAll(JsonObject other) {
-        members.putAll(other.members);
+    JsonObject withAll(Map<String, ? extends @Nullable Object> other) {
+        members.putAll(other);
         return this;
     }
 
-    /** Parses the output of {@link #toBytes}. */
-    static JsonObject parse(byte[] json) throws IOException {
-        JsonObject object = new JsonObject();
-        object.members.putAll(JsonReader.readObject(new ByteArrayInputStream(json)));
-        return object;
+    @Override
+    public Set<Map.Entry<String, @Nullable Object>> entrySet() {
+        return members.entrySet();
     }
 
     /** Returns the JSON encoding, with line breaks for readability in a terminal. */
     public byte[] toBytes() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (JsonGenerator generator = FACTORY.createGenerator(out).useDefaultPrettyPrinter()) {
-            write(this, generator);
+        try (JsonGenerator generator = Json.FACTORY.createGenerator(out).useDefaultPrettyPrinter()) {
+            Json.write(generator, this, Json.Decimals.TYPED);
             generator.writeRaw('\n');
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return out.toByteArray();
-    }
-
-    private static void write(@Nullable Object value, JsonGenerator out) throws IOException {
-        switch (value) {
-            case null -> out.writeNull();
-            case JsonObject object -> write(object.members, out);
-            case Map<?, ?> map -> {
-                out.writeStartObject();
-                for (Map.Entry<?, ?> member : map.entrySet()) {
-                    out.writeFieldName(member.getKey().toString());
-                    write(member.getValue(), out);
-                }
-                out.writeEndObject();
-            }
-            case Collection<?> list -> {
-                out.writeStartArray();
-                for (Object element : list) {
-                    write(element, out);
-                }
-                out.writeEndArray();
-            }
-            case Boolean flag -> out.writeBoolean(flag);
-            case Double number when number.isNaN() -> out.writeString("NaN");
-            case Double number -> out.writeNumber(number);
-            case Number number -> out.writeNumber(number.longValue());
-            default -> out.writeString(value.toString());
-        }
     }
 }

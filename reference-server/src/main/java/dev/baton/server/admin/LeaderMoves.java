@@ -1,5 +1,6 @@
 package dev.baton.server.admin;
 
+import dev.baton.server.admin.contract.LeaderMove;
 import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.stats.EnsembleStats;
@@ -20,14 +21,7 @@ public final class LeaderMoves implements ServerEvents {
     private static final long ANY = -1;
 
     /** A leadership transfer whose result is not known yet. */
-    private record Move(long from, long to, long beganNanos, CompletableFuture<Moved> result) {}
-
-    /**
-     * A completed leadership transfer.
-     *
-     * @param millis the time from the request until this member was serving clients again
-     */
-    record Moved(long from, long leader, long millis) {}
+    private record Move(long from, long to, long beganNanos, CompletableFuture<LeaderMove> result) {}
 
     private @Nullable Move running;
 
@@ -36,7 +30,7 @@ public final class LeaderMoves implements ServerEvents {
      *
      * @throws AdminException if that is not possible
      */
-    static CompletableFuture<Moved> move(AdminContext context) {
+    static CompletableFuture<LeaderMove> move(AdminContext context) {
         ServerView view = context.view();
         EnsembleStats ensemble = view.ensemble();
         if (ensemble.mode() == ServerMode.STANDALONE) {
@@ -53,7 +47,7 @@ public final class LeaderMoves implements ServerEvents {
         long self = context.info().serverId();
         long to = wanted == null ? view.bestFollower() : wanted;
         if (to == self) {
-            return CompletableFuture.completedFuture(new Moved(self, self, 0));
+            return CompletableFuture.completedFuture(new LeaderMove(self, self, 0));
         }
         if (to < 0) {
             throw AdminException.unavailable(
@@ -82,7 +76,7 @@ public final class LeaderMoves implements ServerEvents {
         return move.result();
     }
 
-    private CompletableFuture<Moved> forward(long leader, @Nullable Long to, MemberRelay relay) {
+    private CompletableFuture<LeaderMove> forward(long leader, @Nullable Long to, MemberRelay relay) {
         if (running != null && !running.result().isDone()) {
             throw AdminException.unavailable("Another leadership transfer is in progress.");
         }
@@ -93,7 +87,7 @@ public final class LeaderMoves implements ServerEvents {
             if (failure == null) {
                 // A completed transfer would have closed the connection to the old leader, so a successful reply means
                 // that the leader has not changed.
-                move.result().complete(new Moved(leader, leader, 0));
+                move.result().complete(new LeaderMove(leader, leader, 0));
             } else if (!(failure instanceof AdminException refusal && refusal.isDisconnected())) {
                 move.result().completeExceptionally(failure);
             }
@@ -109,20 +103,13 @@ public final class LeaderMoves implements ServerEvents {
         return move;
     }
 
-    private static CompletableFuture<Moved> withTimeout(Move move) {
+    private static CompletableFuture<LeaderMove> withTimeout(Move move) {
         return move.result().orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS).exceptionally(failure -> {
             throw failure instanceof AdminException refusal
                     ? refusal
                     : AdminException.unavailable("This member did not find a new leader within " + ANSWER_SECONDS_MAX
                             + " s. The 'leader' command shows the current one.");
         });
-    }
-
-    static CommandAnswer answer(Moved moved) {
-        return CommandAnswer.of(new JsonObject()
-                .with("from", moved.from())
-                .with("leader", moved.leader())
-                .with("millis", moved.millis()));
     }
 
     @Override
@@ -143,7 +130,7 @@ public final class LeaderMoves implements ServerEvents {
         running = null;
         if (move.to() == ANY ? leader != move.from() : leader == move.to()) {
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - move.beganNanos());
-            move.result().complete(new Moved(move.from(), leader, millis));
+            move.result().complete(new LeaderMove(move.from(), leader, millis));
         } else {
             move.result()
                     .completeExceptionally(AdminException.unavailable("The members have elected member " + leader

@@ -1,5 +1,6 @@
 package dev.baton.server.admin;
 
+import dev.baton.server.admin.contract.Json;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.statemachine.Server;
@@ -327,7 +328,7 @@ public final class MemberRelay implements ServerEvents {
     static JsonObject decode(byte[] reply) {
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(reply))) {
             // Oversized JSON is truncated here, and then fails to parse.
-            return JsonObject.parse(in.readNBytes(JSON_BYTES_MAX));
+            return new JsonObject().withAll(Json.readObject(new ByteArrayInputStream(in.readNBytes(JSON_BYTES_MAX))));
         } catch (IOException e) {
             throw AdminException.failed("Cannot read the response of the other member: " + e.getMessage());
         }

@@ -2,6 +2,8 @@ package dev.baton.server.admin;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.baton.data.WatchEventType;
+import dev.baton.server.admin.contract.MemberReport;
+import dev.baton.server.admin.contract.TextFormat;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.stats.Counter;
 import dev.baton.server.stats.Counters;
@@ -286,7 +288,7 @@ final class Monitor {
     /** Returns the response to {@code mntr}, with one key and value per line. */
     static String text(Report report) {
         if (!report.serving()) {
-            return AdminContext.NOT_SERVING + "\n";
+            return MemberReport.NOT_SERVING + "\n";
         }
         StringBuilder out = new StringBuilder();
         for (Metric metric : report.listed()) {

@@ -1,5 +1,6 @@
 package dev.baton.server.admin;
 
+import dev.baton.server.admin.contract.Settings.Setting;
 import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.stats.Summary;

@@ -1,5 +1,8 @@
 package dev.baton.server.admin;
 
+import dev.baton.server.admin.contract.Sessions;
+import dev.baton.server.admin.contract.Sessions.Session;
+import dev.baton.server.admin.contract.TextFormat;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.stats.ConnectionStats;
 import dev.baton.server.stats.ExpiryBucket;
@@ -127,31 +130,31 @@ final class SessionCommands {
         dump.ephemerals()
                 .forEach(session ->
                         ephemerals.put(session.sessionId(), session.paths().size()));
-        List<JsonObject> sessions = new ArrayList<>();
+        List<Session> sessions = new ArrayList<>();
         for (ExpiryBucket bucket : dump.buckets()) {
             for (Long id : bucket.sessionIds()) {
-                sessions.add(session(id, connections.get(id))
-                        .with("expires_at", bucket.expiresAtMillis())
-                        .with("ephemerals", ephemerals.getOrDefault(id, 0)));
+                sessions.add(
+                        session(id, ephemerals.getOrDefault(id, 0), bucket.expiresAtMillis(), connections.get(id)));
             }
         }
-        for (Long id : dump.elsewhere()) {
-            sessions.add(session(id, null).with("expires_at", null).with("ephemerals", ephemerals.getOrDefault(id, 0)));
-        }
-        return new JsonObject().with("sessions", sessions);
+        dump.elsewhere().forEach(id -> sessions.add(session(id, ephemerals.getOrDefault(id, 0), null, null)));
+        return JsonObject.of(new Sessions(sessions, null));
     }
 
-    private static JsonObject session(long id, @Nullable ConnectionStats connection) {
-        JsonObject session = new JsonObject().with("session_id", TextFormat.hex(id));
+    private static Session session(
+            long id, int ephemerals, @Nullable Long expiry, @Nullable ConnectionStats connection) {
         return connection == null
-                ? session.with("client", null)
-                : session.with("client", connection.client().toString().substring(1))
-                        .with("established", connection.establishedMillis())
-                        .with("session_timeout", connection.timeoutMillis())
-                        .with("last_operation", connection.lastOperation())
-                        .with(
-                                "avg_latency",
-                                TextFormat.mean(connection.latency().avgMillis()))
-                        .with("max_latency", connection.latency().maxMillis());
+                ? new Session(TextFormat.hex(id), ephemerals, expiry, null, null, null, null, null, null, null)
+                : new Session(
+                        TextFormat.hex(id),
+                        ephemerals,
+                        expiry,
+                        null,
+                        connection.client().toString().substring(1),
+                        connection.establishedMillis(),
+                        (long) connection.timeoutMillis(),
+                        connection.lastOperation(),
+                        TextFormat.mean(connection.latency().avgMillis()),
+                        connection.latency().maxMillis());
     }
 }

@@ -1,5 +1,7 @@
 package dev.baton.server.admin;
 
+import dev.baton.server.admin.contract.SessionExpiry;
+import dev.baton.server.admin.contract.TextFormat;
 import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.stats.EnsembleStats;
 import dev.baton.server.stats.ServerMode;
@@ -38,8 +40,7 @@ public final class SessionEnds implements ServerEvents {
                 context.view().sessions().stream().anyMatch(b -> b.sessionIds().contains(id));
         CompletableFuture<Boolean> ended =
                 known ? context.info().sessionEnds().end(id, context.info()) : CompletableFuture.completedFuture(false);
-        return ended.thenApply(expired ->
-                new JsonObject().with("session_id", TextFormat.hex(id)).with("expired", expired));
+        return ended.thenApply(expired -> JsonObject.of(new SessionExpiry(TextFormat.hex(id), expired)));
     }
 
     private CompletableFuture<Boolean> end(long id, ServerInfo info) {

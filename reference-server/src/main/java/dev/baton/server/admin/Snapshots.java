@@ -1,5 +1,6 @@
 package dev.baton.server.admin;
 
+import dev.baton.server.admin.contract.TextFormat;
 import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.statemachine.OperatorTree;
 import dev.baton.server.statemachine.Server;

@@ -1,5 +1,6 @@
 package dev.baton.server.admin;
 
+import dev.baton.server.admin.contract.TextFormat;
 import dev.baton.server.stats.PathWatchers;
 import dev.baton.server.stats.SessionWatches;
 import dev.baton.server.stats.WatchSummary;

@@ -8,9 +8,10 @@ import dev.baton.server.admin.LogLevels;
 import dev.baton.server.admin.MemberRelay;
 import dev.baton.server.admin.ServerInfo;
 import dev.baton.server.admin.SessionEnds;
-import dev.baton.server.admin.Setting;
 import dev.baton.server.admin.Snapshots;
 import dev.baton.server.admin.StoredData;
+import dev.baton.server.admin.contract.Settings.Setting;
+import dev.baton.server.admin.contract.Settings.Source;
 import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
@@ -231,7 +232,8 @@ public final class LocalServerInfo implements ServerInfo {
     private static <T> Setting setting(ServerOptions all, ServerOption<T> option) {
         String value = option.format(all.get(option));
         String defaultValue = option.format(option.defaultValue());
-        return new Setting(option.key(), value, defaultValue, all.isSet(option), option.description());
+        Source source = all.isSet(option) ? Source.CONFIGURATION : Source.DEFAULT;
+        return new Setting(option.key(), value, defaultValue, source, option.description());
     }
 
     @Override

@@ -91,7 +91,7 @@ function participantsOf({ path, participants, children_zxid: childrenZxid }) {
 
 /**
  * Returns the locks that have a holder, with their `holders` and `waiters`. A lock's `path` is the parent of its
- * holders, and `recipePath` is the path that the application uses. They differ only for a semaphore.
+ * holders.
  * @param queues the `locks` in the response to the `locks` command
  */
 export function locksOf(queues) {
@@ -99,7 +99,7 @@ export function locksOf(queues) {
   const merged = new Set();
   const locks = [...byPath].map(([path, participants]) => {
     const names = participants.map((one) => one.name);
-    const lock = { path, recipePath: path, kind: kindOf(names) };
+    const lock = { path, kind: kindOf(names) };
     if (lock.kind !== 'semaphore') {
       const count = holderCount(names);
       return { ...lock, holders: participants.slice(0, count), waiters: participants.slice(count) };
@@ -109,7 +109,7 @@ export function locksOf(queues) {
     const mutex = parent === undefined ? null : `${parent}/locks`;
     merged.add(mutex);
     const waiters = byPath.get(mutex) ?? [];
-    return { ...lock, recipePath: parent || path, holders: granted(participants, waiters[0]), waiters };
+    return { ...lock, holders: granted(participants, waiters[0]), waiters };
   });
   return locks.filter((lock) => lock.holders.length > 0 && !merged.has(lock.path));
 }

@@ -43,20 +43,34 @@ public final class Interval {
                 : Duration.ofNanos(nanos.min(NANOS_MAX).longValue());
     }
 
-    private static Duration parse(String text, String defaultUnit) {
+    /**
+     * Parses a duration in which a plain number has the given unit.
+     *
+     * @throws IllegalArgumentException if the text is invalid
+     */
+    static Duration parse(String text, String defaultUnit) {
         Duration duration = tryParse(text.matches(NUMBER) ? text + defaultUnit : text);
         if (duration == null) {
-            throw new TypeConversionException(
+            throw new IllegalArgumentException(
                     "cannot parse duration '" + text + "': expected a value such as 500ms, 30s, 5m, 1h30m or 7d");
         }
         return duration;
+    }
+
+    private static Duration parseOption(String text, String defaultUnit) {
+        try {
+            return parse(text, defaultUnit);
+        } catch (IllegalArgumentException e) {
+            // For this type, picocli prints just the message.
+            throw new TypeConversionException(e.getMessage());
+        }
     }
 
     /** Converts a duration option that requires a unit and must not be zero. */
     public static final class Positive implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
-            Duration duration = parse(text, "");
+            Duration duration = parseOption(text, "");
             if (duration.toMillis() == 0) {
                 throw new TypeConversionException("the duration must be at least 1ms");
             }
@@ -68,7 +82,7 @@ public final class Interval {
     public static final class Seconds implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
-            return parse(text, "s");
+            return parseOption(text, "s");
         }
     }
 
@@ -76,7 +90,7 @@ public final class Interval {
     public static final class Millis implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
-            return parse(text, "ms");
+            return parseOption(text, "ms");
         }
     }
 }

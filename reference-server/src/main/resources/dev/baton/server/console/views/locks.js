@@ -1,5 +1,6 @@
 /** Shows the holders and waiters of all locks and elections. */
 
+import { Page, readBelow } from '../applications.js';
 import { Command, Filter, Opener, Table, html, matching, when } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { counted, duration, number, time, word } from '../format.js';
@@ -10,26 +11,43 @@ import { treeLink } from '../znodes.js';
 
 export const initialState = () => ({ filter: '' });
 
-export async function load({ api }) {
-  const { locks, participants_left: left } = await api.read('locks');
-  return { locks: locksOf(locks), left };
+/** A server lists the locks of the whole tree. Without its admin port, `baton console` searches one subtree. */
+export async function load({ api, ensemble, parameters: { root } }) {
+  const canSearch = ensemble.supports('search_locks');
+  const search = () => readBelow(api, 'search_locks', root ? { root } : {});
+  const searchInstead = (error) => (canSearch && error.status !== 0 ? search() : Promise.reject(error));
+  const answer = await (canSearch && root ? search() : api.read('locks').catch(searchInstead));
+  return { answer, locks: locksOf(answer.locks ?? []) };
 }
 
-export function View({ locks, left }) {
-  const { state, update } = usePage();
-  const shown = matching(locks, state.filter, searchText);
+export function View({ answer, locks }) {
+  const { parameters, state, update } = usePage();
+  const { participants_left: left, roots, failure, refused } = answer;
+  const shown = matching(locks, state.filter, (lock) => shownText(lock, lock.path === parameters.path));
   const waiting = locks.reduce((sum, lock) => sum + lock.waiters.length, 0);
-  const empty = locks.length === 0 && !left ? 'No locks are held, and no elections are running.' : 'No locks match.';
+  const summary = `${counted(locks.length, 'lock')} held, ${counted(waiting, 'waiting client')}.`;
+  const none = roots ? `No locks are held below ${roots[0]}.` : 'No locks are held, and no elections are running.';
+  const table = html`
+    ${left > 0 && html`<${Incomplete} left=${left} />`}
+    <${LockTable} locks=${shown} empty=${locks.length > 0 || left || refused?.length ? 'No locks match.' : none} />`;
+  if (roots || failure) {
+    return html`<${Page} title="Locks" summary=${summary} answer=${answer}><${Searched} root=${roots?.[0]} />${table}<//>`;
+  }
   return html`
     <h1>Locks and leaders</h1>
-    <p class="quiet">${counted(locks.length, 'lock')} held, ${counted(waiting, 'waiting client')}.</p>
-    ${left > 0 && html`<${Incomplete} left=${left} />`}
+    <p class="quiet">${summary}</p>
     <${Filter} hint="Filter by path, host or thread" value=${state.filter} changed=${(filter) => update({ filter })} />
-    <${LockTable} locks=${shown} empty=${empty} />`;
+    ${table}`;
 }
 
-const searchText = ({ path, holders, waiters }) =>
-  JSON.stringify([path, ...[...holders, ...waiters].map((one) => one.owner)]);
+const shownText = ({ path, kind, holders, waiters }, isOpen) =>
+  [path, kind, ...[...holders, ...(isOpen ? waiters : [])].map(who)].join('\n');
+
+const Searched = ({ root }) => html`
+  <p class="quiet">
+    This list has only the locks below ${root}, and no elections.${' '}
+    To see all of both, start <code>baton console</code> with <code>--admin</code> and the address of an admin port.
+  </p>`;
 
 const Incomplete = ({ left }) => html`
   <p class="notice warning">
@@ -43,7 +61,7 @@ function LockTable({ locks, empty }) {
   const canRelease = ensemble.supports('release_lock');
   const isOpen = (lock) => lock.path === parameters.path;
   const link = (lock) => html`<${Opener} path=${lock.path} />`;
-  const button = (lock) => html`<${ChangeButton} question=${() => release(lock)}>Release…<//>`;
+  const button = (lock) => html`<${ChangeButton} question=${() => release(lock, ensemble)}>Release…<//>`;
   const columns = [
     { title: 'Path', wide: true, cell: link, sort: (lock) => lock.path },
     { title: 'Kind', cell: (lock) => lock.kind, sort: (lock) => lock.kind },
@@ -60,12 +78,12 @@ function LockTable({ locks, empty }) {
   return html`
     <${Table} rows=${locks} columns=${columns} empty=${empty}
       row=${(lock) => ({ key: lock.path, class: isOpen(lock) ? 'chosen' : null })}
-      below=${(lock) => isOpen(lock) && html`<${Details} lock=${lock} canRelease=${canRelease} />`} />`;
+      below=${(lock) => isOpen(lock) && html`<${Details} lock=${lock} command=${!canRelease && releaseCommand(lock, ensemble)} />`} />`;
 }
 
-const Details = ({ lock, canRelease }) => html`
+const Details = ({ lock, command }) => html`
   <${Queue} lock=${lock} who=${who} />
-  ${!canRelease && html`<p class="quiet">To remove a holder that hangs:</p><${Command} text=${releaseCommand(lock)} />`}
+  ${command && html`<p class="quiet">To remove a holder that hangs:</p><${Command} text=${command} />`}
   <p><a href=${treeLink(lock.path)}>Show in the tree</a></p>`;
 
 const since = (holder) =>
@@ -80,11 +98,11 @@ function who(one) {
   return [name, place].filter(Boolean).join(' · ') || note || `session ${one.session_id}`;
 }
 
-/** `baton locks` does not recognize elections. */
-const releaseCommand = ({ recipePath, kind, holders }) =>
-  kind === 'election' ? `baton delete ${word(holders[0].path)}` : `baton locks --release ${word(recipePath)}`;
+/** Names each holder's znode. `baton locks --release` would also free nested locks, and holders that came later. */
+const releaseCommand = ({ holders }, ensemble) =>
+  holders.map((holder) => ensemble.shell(`delete ${word(holder.path)}`)).join('; ');
 
-function release(lock) {
+function release(lock, ensemble) {
   const { path, kind, holders, waiters } = lock;
   const holder = (one) => html`
     <div>${who(one)}, ${one.held === null ? 'queued' : 'holding'} since ${time(one.created)}</div>`;
@@ -97,7 +115,7 @@ function release(lock) {
     consequences:
       `The holder loses the ${kind}, and the next client acquires it immediately.` +
       ' The old holder may still be running: only resources that check the fencing token are protected from it.',
-    shell: releaseCommand(lock),
+    shell: releaseCommand(lock, ensemble),
     command: {
       name: 'release_lock',
       parameters: { path, holders: holders.map((one) => one.fencing_token).join(',') },

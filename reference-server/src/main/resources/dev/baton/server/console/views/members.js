@@ -22,7 +22,7 @@ export async function load({ api, ensemble }) {
   const voters = Object.entries(view.current_config).map(([id, member]) => ({
     id: Number(id),
     // An Apache ZooKeeper member can become the leader only through an election.
-    canLead: ensemble.supports('move_leader') && !other(id)?.version?.startsWith('zookeeper'),
+    canLead: ensemble.supports('move_leader') && !other(id)?.probe?.version?.startsWith('zookeeper'),
     quorum: member.server_addresses.join(', '),
     election: member.election_addresses.join(', '),
     clients: member.client_address,

@@ -119,12 +119,13 @@ function memberRows({ monitor, members, trends, serving }) {
       ]),
     ),
     ...member,
+    ...member.probe,
   }));
   const rows = members?.self === null ? others : [ownRow(monitor, members, trends, serving), ...others];
   return rows
     .map((member) => ({
-      lag_transactions: leaderSample?.lag_transactions[member.id],
       ...member,
+      lag_transactions: member.lag_transactions ?? leaderSample?.lag_transactions[member.id],
       label: members ? (member.id ?? '–') : '–',
     }))
     .sort((a, b) => a.id - b.id);
@@ -153,15 +154,14 @@ function ownRow(monitor, members, trends, serving) {
 }
 
 function MemberState({ member }) {
-  const since = member.since_millis === undefined ? '' : ` for ${duration(Math.max(0, member.since_millis))}`;
+  const since = Number.isFinite(member.since_millis) ? ` for ${duration(Math.max(0, member.since_millis))}` : '';
   if (member.reachable === null) {
     return html`<span class="quiet" title=${member.problem}>unknown</span>`;
   }
   if (member.state === 'joining') {
     return `catching up${since}`;
   }
-  // A row without a state describes a member that was asked directly.
-  if (!member.reachable || (member.problem && !member.state)) {
+  if (!member.reachable || (member.problem && (member.self || member.probe))) {
     return html`<span class=${member.self ? 'error' : 'warning'}>${member.problem}${since && `,${since}`}</span>`;
   }
   const faults = (member.conditions ?? []).filter(

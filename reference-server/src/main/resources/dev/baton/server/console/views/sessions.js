@@ -77,7 +77,7 @@ function SessionsOfHost({ host, sessions }) {
   const ofHost = sessions.filter((session) => (session.host ?? '') === host);
   const found = matching(ofHost, state.filter, JSON.stringify);
   const omitted = found.length - ROWS_MAX;
-  const has = (field) => sessions.some((session) => field in session);
+  const has = (field) => sessions.some((session) => (session[field] ?? null) !== null);
   const button = (session) => html`<${ChangeButton} data-match question=${() => expiry(session)}>Expire…<//>`;
   const columns = [
     fieldColumn('Session', 'session_id'),

@@ -65,11 +65,11 @@ public final class AtCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Moment moment = Moment.parse(baton, at);
-        try (History history = source.open(baton.progress())) {
+        try (History history = source.open(baton.output().progress())) {
             PastTree tree = Source.treeAt(baton, history, moment.zxidIn(history));
             String gap = moment.gapIn(history);
             if (gap != null) {
-                baton.printNote("Warning: " + gap);
+                baton.output().printNote("Warning: " + gap);
             }
             ZnodeState found = tree.find(path);
             if (found == null) {

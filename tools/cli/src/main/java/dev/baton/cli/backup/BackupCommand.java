@@ -162,9 +162,9 @@ public final class BackupCommand {
         String ensemble = baton.client().getConfig().text();
         baton.close();
         try (BackupObserver observer = BackupObserver.start(ensemble, number, dataDir, memberConfig)) {
-            baton.progress().waitFor("a leader to accept the observer and send its data");
-            observer.awaitData(baton.timeout(DATA_TIMEOUT));
-            baton.printNote("Following the ensemble. " + dataDir + " is in sync.");
+            baton.output().progress().waitFor("a leader to accept the observer and send its data");
+            observer.awaitData(baton.access().timeout(DATA_TIMEOUT));
+            baton.output().printNote("Following the ensemble. " + dataDir + " is in sync.");
             boolean savedLastState = false;
             while (true) {
                 // A new observer has no log files yet. Pass the log directory explicitly, so that their absence is not
@@ -173,8 +173,9 @@ public final class BackupCommand {
                     saveOrNote(dataDir, dataDir, target, keep);
                     savedLastState = false;
                 } else {
-                    baton.printNote("The observer is not connected to a leader, so the backups may be missing recent"
-                            + " transactions, and none are deleted. " + BackupObserver.AFTER_RESTORE);
+                    baton.output()
+                            .printNote("The observer is not connected to a leader, so the backups may be missing recent"
+                                    + " transactions, and none are deleted. " + BackupObserver.AFTER_RESTORE);
                     // Back up the disconnected observer's state only once. Old backups are not deleted while it is
                     // disconnected, so repeated copies would fill the disk.
                     if (!savedLastState) {
@@ -189,7 +190,9 @@ public final class BackupCommand {
 
     /** Prints a note, since the progress line would repeat itself in a service's log for as long as it runs. */
     private void noteNextBackup(Duration every) {
-        baton.printNote("The next backup is due at " + Instant.now().plus(every).truncatedTo(ChronoUnit.SECONDS) + ".");
+        baton.output()
+                .printNote(
+                        "The next backup is due at " + Instant.now().plus(every).truncatedTo(ChronoUnit.SECONDS) + ".");
     }
 
     private static void checkRepeated(Path target, @Nullable Integer keep) {
@@ -210,10 +213,12 @@ public final class BackupCommand {
             // The command is being stopped. The interrupt flag is still set, so the caller's next wait throws
             // InterruptedException.
         } catch (IOException e) {
-            baton.printNote("Backup failed at " + Instant.now() + ": " + e + ". Retrying at the next interval.");
+            baton.output()
+                    .printNote("Backup failed at " + Instant.now() + ": " + e + ". Retrying at the next interval.");
         } catch (StorageException | CommandException e) {
-            baton.printNote(
-                    "Backup failed at " + Instant.now() + ": " + e.getMessage() + " Retrying at the next interval.");
+            baton.output()
+                    .printNote("Backup failed at " + Instant.now() + ": " + e.getMessage()
+                            + " Retrying at the next interval.");
         }
         return false;
     }
@@ -222,16 +227,18 @@ public final class BackupCommand {
             throws IOException {
         Backup saved = dataDir == null
                 ? SnapshotDownload.save(baton, target)
-                : Backup.save(dataDir, logDir, target, Instant.now(), baton.progress());
+                : Backup.save(
+                        dataDir, logDir, target, Instant.now(), baton.output().progress());
         print(List.of(saved));
-        if (Files.isDirectory(target) && !isNewest(saved, Backup.list(target, baton::printNote))) {
-            baton.printNote("An earlier backup has the same or newer transactions. If clients have written"
-                    + " since then, this member is not receiving their changes. See 'baton status'.");
+        if (Files.isDirectory(target) && !isNewest(saved, Backup.list(target, baton.output()::printNote))) {
+            baton.output()
+                    .printNote("An earlier backup has the same or newer transactions. If clients have written"
+                            + " since then, this member is not receiving their changes. See 'baton status'.");
         }
         if (keep != null) {
             Backup.deleteOldest(target, keep)
                     .forEach(deleted ->
-                            baton.printNote("Deleted " + deleted.file().getFileName() + "."));
+                            baton.output().printNote("Deleted " + deleted.file().getFileName() + "."));
         }
     }
 
@@ -250,7 +257,7 @@ public final class BackupCommand {
     int list(@Parameters(paramLabel = "DIR") Path directory) throws IOException {
         List<String> problems = new ArrayList<>();
         print(Backup.list(directory, problems::add));
-        problems.forEach(baton::printNote);
+        problems.forEach(baton.output()::printNote);
         return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
@@ -283,11 +290,11 @@ public final class BackupCommand {
             },
             footer = {"", "Example:", "  baton backup verify /backups/baton-20261220-123000.zip"})
     int verify(@Parameters(paramLabel = "FILE") Path file) throws IOException {
-        PastTree tree = Backup.verify(file, baton.progress());
+        PastTree tree = Backup.verify(file, baton.output().progress());
         try {
             Backup.markVerified(file);
         } catch (IOException e) {
-            baton.printNote("Cannot mark the backup as verified for 'baton backup list': " + e.getMessage());
+            baton.output().printNote("Cannot mark the backup as verified for 'baton backup list': " + e.getMessage());
         }
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("zxid", hex(tree.zxid()));

@@ -69,11 +69,11 @@ public final class LogCommand {
                     String path)
             throws IOException {
         requireValid(path);
-        try (History history = source.open(baton.progress())) {
+        try (History history = source.open(baton.output().progress())) {
             Predicate<Change> isLater = since == null ? change -> true : Moment.parse(baton, since)::precedes;
             boolean findsBursts = !expand && baton.printer().format() == OutputFormat.TABLE;
             LogLines lines = new LogLines(max == null ? LINES_MAX : max, findsBursts, isLater);
-            baton.progress().begin("Searching the log");
+            baton.output().progress().begin("Searching the log");
             history.forEachChangeWithPrevious(0, history.range().lastZxid(), (change, zxidBefore) -> {
                 if (path == null || ZnodePath.isWithin(change.path(), path)) {
                     lines.add(change, zxidBefore);
@@ -91,10 +91,10 @@ public final class LogCommand {
             footer = {"", "Example:", "  baton log blame --from /var/lib/zookeeper /config/timeout"})
     int blame(@Mixin Source source, @Parameters(paramLabel = "PATH") String path) throws IOException {
         requireValid(path);
-        try (History history = source.open(baton.progress())) {
+        try (History history = source.open(baton.output().progress())) {
             LogLines lines = new LogLines(
                     Integer.MAX_VALUE, false, change -> change.path().equals(path));
-            baton.progress().begin("Searching the log");
+            baton.output().progress().begin("Searching the log");
             history.forEachChangeWithPrevious(0, history.range().lastZxid(), lines::add);
             return print(lines, history, source) ? ExitCode.OK : ExitCode.NO_ZNODE;
         }
@@ -134,17 +134,20 @@ public final class LogCommand {
         baton.printer().print(table, lines);
         Instant begin = history.range().firstTime();
         if (found.omitted() > 0) {
-            baton.printNote(found.omitted() + " earlier changes are not shown. Increase --max, or specify a path.");
+            baton.output()
+                    .printNote(found.omitted() + " earlier changes are not shown. Increase --max, or specify a path.");
         } else if (lines.isEmpty()) {
-            baton.printNote("No matching changes. "
-                    + (begin == null ? "The log is empty." : "The log begins at " + begin + "."));
+            baton.output()
+                    .printNote("No matching changes. "
+                            + (begin == null ? "The log is empty." : "The log begins at " + begin + "."));
         } else if (history.range().snapshotZxid() != 0 && begin != null) {
-            baton.printNote("The log begins at " + begin + ". For earlier changes, use a backup.");
+            baton.output().printNote("The log begins at " + begin + ". For earlier changes, use a backup.");
         }
         if (lines.stream().anyMatch(Line::isBurst)) {
-            baton.printNote("An undo also reverts all later changes below its path; check it with --dry-run."
-                    + " A pause splits a burst, so look for earlier lines of the same session."
-                    + " --expand lists the changes of a burst.");
+            baton.output()
+                    .printNote("An undo also reverts all later changes below its path; check it with --dry-run."
+                            + " A pause splits a burst, so look for earlier lines of the same session."
+                            + " --expand lists the changes of a burst.");
         }
         return !lines.isEmpty();
     }
@@ -204,7 +207,7 @@ public final class LogCommand {
         Moment first = Moment.parse(baton, both[0]);
         Moment second = Moment.parse(baton, both[1]);
         String top = path == null ? "/" : path;
-        try (History history = source.open(baton.progress())) {
+        try (History history = source.open(baton.output().progress())) {
             List<Difference> differences = Difference.between(
                     history.at(first.zxidIn(history)).subtree(top),
                     history.at(second.zxidIn(history)).subtree(top));

@@ -37,7 +37,7 @@ record Moment(@Nullable Instant time, long zxid, boolean isImplicit) {
     static Moment parse(BatonCommand baton, String text) {
         Moment moment = parse(text, ZonedDateTime.now(ZoneId.systemDefault()));
         if (moment.isImplicit) {
-            baton.printNote("Interpreting '" + text + "' as " + moment + ".");
+            baton.output().printNote("Interpreting '" + text + "' as " + moment + ".");
         }
         return moment;
     }

@@ -65,12 +65,12 @@ public final class RestoreCommand implements Callable<Integer> {
             throw new CommandException(ExitCode.USAGE, "Options --at and --zxid are mutually exclusive.");
         }
         Moment moment = at == null ? null : Moment.parse(baton, at);
-        try (History history = History.open(from, logs, baton.progress())) {
+        try (History history = History.open(from, logs, baton.output().progress())) {
             long last = history.range().lastZxid();
             long wanted = zxid != null ? Source.parseZxid(zxid) : moment != null ? moment.zxidIn(history) : last;
             String gap = moment == null ? null : moment.gapIn(history);
             if (gap != null) {
-                baton.printNote("Warning: " + gap + " Compare with the files of another member.");
+                baton.output().printNote("Warning: " + gap + " Compare with the files of another member.");
             }
             NewHistory next = target.historyAfter(last);
             target.write(baton, Source.treeAt(baton, history, wanted), next, "Restored");

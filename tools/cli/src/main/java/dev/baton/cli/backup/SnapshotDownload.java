@@ -27,35 +27,35 @@ final class SnapshotDownload {
     private SnapshotDownload() {}
 
     static Backup save(BatonCommand baton, Path target) throws IOException {
-        List<ServerAddress> servers = ServerAddress.parse(baton.servers());
-        String url = baton.adminUrls(servers.get(0).host()).get(0);
+        List<ServerAddress> servers = ServerAddress.parse(baton.access().servers());
+        String url = baton.access().adminUrls(servers.get(0).host()).get(0);
         try {
             return save(baton, url, target);
         } catch (CommandException e) {
             // By default, a member accepts admin commands only on its loopback address. If one of the servers is on
             // this machine, retry through localhost.
-            String local = baton.adminUrls("localhost").get(0);
+            String local = baton.access().adminUrls("localhost").get(0);
             boolean unreachable = e.exitCode() == ExitCode.NO_RIGHT || e.exitCode() == ExitCode.NOT_CONNECTED;
             if (!unreachable || local.equals(url) || servers.stream().noneMatch(ServerAddress::hasLoopbackAlias)) {
                 throw e;
             }
-            baton.printNote("Cannot get a snapshot from " + url + ". Trying the member on this machine.");
+            baton.output().printNote("Cannot get a snapshot from " + url + ". Trying the member on this machine.");
             return save(baton, local, target);
         }
     }
 
     private static Backup save(BatonCommand baton, String url, Path target) throws IOException {
-        AuthInfo auth = baton.auth();
+        AuthInfo auth = baton.access().auth();
         // The snapshot command requires an Authorization header. Without credentials, send the ip scheme, which claims
         // no identity. With TLS, the client certificate is the identity.
-        AdminClient admin = AdminClient.of(baton, url, WAIT)
-                .withAuth(auth == null && baton.tls() == null ? AuthInfo.of("ip", new byte[] {'-'}) : auth);
+        AdminClient admin = AdminClient.of(baton.access(), url, WAIT)
+                .withAuth(auth == null && baton.access().tls() == null ? AuthInfo.of("ip", new byte[] {'-'}) : auth);
         if (auth != null && !admin.maySendCredentials()) {
             throw new CommandException(
                     ExitCode.NO_RIGHT, "Cannot get a snapshot from " + url + ". " + admin.adviceOnCredentials());
         }
         try {
-            baton.progress().begin("Waiting for a snapshot from " + url);
+            baton.output().progress().begin("Waiting for a snapshot from " + url);
             HttpURLConnection http = admin.open("GET", "snapshot?streaming=true");
             int status = http.getResponseCode();
             String zxid = http.getHeaderField("last_zxid");
@@ -80,7 +80,7 @@ final class SnapshotDownload {
                         Source.parseZxid(zxid),
                         target,
                         Instant.now(),
-                        baton.progress());
+                        baton.output().progress());
             }
         } catch (SocketException | SSLException e) {
             throw new CommandException(

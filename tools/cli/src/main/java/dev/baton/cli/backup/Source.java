@@ -40,8 +40,9 @@ final class Source {
     static PastTree treeAt(BatonCommand baton, History history, long zxid) throws IOException {
         PastTree tree = history.at(zxid);
         if (tree.digestMismatches() > 0) {
-            baton.printNote("Warning: the data differs from the digests in the log after " + tree.digestMismatches()
-                    + " transactions, so it may be damaged. Compare with the files of another member.");
+            baton.output()
+                    .printNote("Warning: the data differs from the digests in the log after " + tree.digestMismatches()
+                            + " transactions, so it may be damaged. Compare with the files of another member.");
         }
         return tree;
     }

@@ -69,7 +69,7 @@ final class Target {
     void write(BatonCommand baton, PastTree tree, NewHistory history, String verb) throws IOException {
         File directory = to.toFile();
         int copies = servers == null ? 1 : servers.split(",").length;
-        baton.progress().begin("Writing", copies * tree.snapshotBytes(), () -> bytesIn(directory));
+        baton.output().progress().begin("Writing", copies * tree.snapshotBytes(), () -> bytesIn(directory));
         List<String> lines = List.of();
         if (servers == null) {
             Restore.standalone(tree, to, history);
@@ -93,9 +93,11 @@ final class Target {
                                 + " before you start it.\nOtherwise it may replay the old log on top of the new data.",
                         object);
         if (servers != null) {
-            baton.printNote("\nCopy each subdirectory to the dataDir of the member with that server"
-                    + " ID. Do not start a member\nwithout its directory: empty members can"
-                    + " form a quorum of their own. Configure all members with:\n\n" + String.join("\n", lines));
+            baton.output()
+                    .printNote("\nCopy each subdirectory to the dataDir of the member with that server"
+                            + " ID. Do not start a member\nwithout its directory: empty members can"
+                            + " form a quorum of their own. Configure all members with:\n\n"
+                            + String.join("\n", lines));
         }
     }
 

@@ -92,13 +92,13 @@ public final class UndoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        baton.refuseChroot(path);
+        baton.access().refuseChroot(path);
         Moment moment = Moment.parse(baton, at);
         BatonClient client = baton.client();
         SortedMap<String, ZnodeState> past;
         ZnodeState pastParent;
         Map<String, Creation> recreated = new HashMap<>();
-        try (History history = source.open(baton.progress())) {
+        try (History history = source.open(baton.output().progress())) {
             String gap = moment.gapIn(history);
             if (gap != null) {
                 throw new CommandException(
@@ -139,19 +139,20 @@ public final class UndoCommand implements Callable<Integer> {
                         : ", " + sequences.pendingCount() + " sequence counters to advance");
         if (dryRun) {
             preview(steps);
-            baton.printNote("Would change the ensemble: " + summary + ".");
+            baton.output().printNote("Would change the ensemble: " + summary + ".");
             return ExitCode.OK;
         }
         if (!steps.isEmpty() && !yes) {
-            baton.confirm(false, "There are " + summary + ". Continue?");
+            baton.confirmation().require(false, "There are " + summary + ". Continue?");
             refuseRecreated(steps, readPresent(client));
         }
         try {
-            sequences.write(client, steps, baton.progress());
+            sequences.write(client, steps, baton.output().progress());
             sequences.finish(client);
         } catch (BatonException e) {
-            baton.printNote(
-                    "Stopped. Some znodes may already have been reverted. " + BulkWriter.remedyFor(e) + RERUN_ADVICE);
+            baton.output()
+                    .printNote("Stopped. Some znodes may already have been reverted. " + BulkWriter.remedyFor(e)
+                            + RERUN_ADVICE);
             throw e;
         }
         sequences.requireComplete(RERUN_ADVICE);
@@ -226,24 +227,30 @@ public final class UndoCommand implements Callable<Integer> {
                 unknown.add(now.path());
             } else if (creation.owner() != 0 && ZnodeLifetime.of(creation.owner()) != ZnodeLifetime.of(then.owner())) {
                 found = true;
-                baton.printNote(now.path() + " was recreated as a "
-                        + (creation.owner() == ZnodeLifetime.CONTAINER_OWNER ? "container" : "TTL node")
-                        + ", and an undo cannot change its type.");
+                baton.output()
+                        .printNote(now.path() + " was recreated as a "
+                                + (creation.owner() == ZnodeLifetime.CONTAINER_OWNER ? "container" : "TTL node")
+                                + ", and an undo cannot change its type.");
             }
         }
         if (!unknown.isEmpty()) {
-            baton.printNote("Warning: " + unknown.size() + " znodes were recreated after these files end, for example "
-                    + unknown.get(0) + ", so their types are unknown. If they are now containers or TTL nodes, the"
-                    + " server may delete them. To be sure, remove them before the undo.");
+            baton.output()
+                    .printNote(
+                            "Warning: " + unknown.size() + " znodes were recreated after these files end, for example "
+                                    + unknown.get(0)
+                                    + ", so their types are unknown. If they are now containers or TTL nodes, the"
+                                    + " server may delete them. To be sure, remove them before the undo.");
         }
         return found;
     }
 
     private void noteKept(List<Difference> kept) {
         if (!kept.isEmpty()) {
-            baton.printNote(kept.size() + " znodes differ but are left unchanged, for example "
-                    + kept.get(0).path()
-                    + ". An undo does not change ephemeral znodes, their parents, or /zookeeper and its quotas.");
+            baton.output()
+                    .printNote(
+                            kept.size() + " znodes differ but are left unchanged, for example "
+                                    + kept.get(0).path()
+                                    + ". An undo does not change ephemeral znodes, their parents, or /zookeeper and its quotas.");
         }
     }
 
@@ -267,7 +274,7 @@ public final class UndoCommand implements Callable<Integer> {
     private SortedMap<String, ZnodeState> readPresent(BatonClient client) throws InterruptedException, IOException {
         SortedMap<String, ZnodeState> found = new TreeMap<>();
         Subtree subtree = new Subtree(client, path, true);
-        subtree.show(baton.progress(), "Reading the ensemble");
+        subtree.show(baton.output().progress(), "Reading the ensemble");
         subtree.walk(noChildren ? 0 : Subtree.ALL_LEVELS, (node, depth) -> found.put(node.path(), node));
         subtree.requireComplete();
         return found;
@@ -285,11 +292,12 @@ public final class UndoCommand implements Callable<Integer> {
                 .column("CHANGE", "change", row -> count(row.getValue(), Kind.CHANGED))
                 .column("DELETE", "delete", row -> count(row.getValue(), Kind.DELETED));
         printer.print(summary, List.copyOf(bySubtree(steps).entrySet()));
-        baton.printLine("");
+        baton.output().printLine("");
         printer.print(LogCommand.differenceTable(), steps.subList(0, Math.min(CHANGES_SHOWN, steps.size())));
         if (steps.size() > CHANGES_SHOWN) {
-            baton.printLine((steps.size() - CHANGES_SHOWN)
-                    + " more changes are not shown. Use --output ndjson to list them all.");
+            baton.output()
+                    .printLine((steps.size() - CHANGES_SHOWN)
+                            + " more changes are not shown. Use --output ndjson to list them all.");
         }
     }
 

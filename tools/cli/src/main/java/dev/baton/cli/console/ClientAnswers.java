@@ -14,6 +14,8 @@ import dev.baton.data.Perms;
 import dev.baton.recipes.scheduler.JobControl;
 import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.JobRun;
+import dev.baton.server.admin.contract.Fields;
+import dev.baton.server.admin.contract.Identity;
 import dev.baton.server.auth.Authenticator;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -33,17 +35,25 @@ final class ClientAnswers {
     private static final int VALUE_CHARS_MAX = 2_000;
 
     private static final Map<String, Command> READS = Map.of(
-            "znode", ZnodeAnswers::znode,
-            "identity", ClientAnswers::identity,
-            "jobs", ClientAnswers::jobs,
-            "queues", ClientAnswers::queues,
-            "dead_letters", ClientAnswers::deadLetters,
-            "services", ServiceAnswers::list);
+            "znode",
+            ZnodeAnswers::znode,
+            "identity",
+            ClientAnswers::identity,
+            "search_locks",
+            LockAnswers::search,
+            "jobs",
+            ClientAnswers::jobs,
+            "queues",
+            ClientAnswers::queues,
+            "dead_letters",
+            ClientAnswers::deadLetters,
+            "services",
+            ServiceAnswers::list);
 
     private static final Map<String, Command> CHANGES = Map.of(
             "write_znode", ZnodeAnswers::write,
             "delete_znode", ZnodeAnswers::delete,
-            "release_lock", ZnodeAnswers::release,
+            "release_lock", LockAnswers::release,
             "run_job",
                     (client, request) -> Map.of("accepted", job(client, request).runNow()),
             "cancel_job",
@@ -72,9 +82,9 @@ final class ClientAnswers {
     }
 
     /** Answers like the admin command {@code identity}. */
-    private static Map<String, Object> identity(BatonClient client, ConsoleRequest request) {
+    private static Map<String, @Nullable Object> identity(BatonClient client, ConsoleRequest request) {
         AuthInfo operator = request.operator();
-        return Map.of("verified", operator != null && (administersRoot(client, operator) || isSuperUser(client)));
+        return Fields.of(new Identity(operator != null && (administersRoot(client, operator) || isSuperUser(client))));
     }
 
     private static boolean administersRoot(BatonClient client, AuthInfo operator) {

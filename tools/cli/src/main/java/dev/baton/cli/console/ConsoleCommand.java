@@ -37,13 +37,14 @@ public final class ConsoleCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         // Reject a chroot: the servers report locks and history with full paths, which would refer to different znodes
         // under a chroot.
-        baton.refuseChroot("/");
+        baton.access().refuseChroot("/");
         try (EnsembleAnswers answers = new EnsembleAnswers(baton, name);
-                ConsoleServer server = new ConsoleServer(port, answers, /* needsKey= */ baton.hasCredentials())) {
-            baton.printLine("The console is at " + server.address() + " (stop it with Ctrl-C)");
-            String refusal = baton.findRefusal();
+                ConsoleServer server = new ConsoleServer(
+                        port, answers, /* needsKey= */ baton.access().hasCredentials())) {
+            baton.output().printLine("The console is at " + server.address() + " (stop it with Ctrl-C)");
+            String refusal = baton.access().findRefusal();
             if (refusal != null) {
-                baton.printNote(refusal + " The console keeps retrying.");
+                baton.output().printNote(refusal + " The console keeps retrying.");
             }
             new CountDownLatch(1).await();
             return ExitCode.OK;

@@ -3,6 +3,7 @@ package dev.baton.cli.console;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAccess;
 import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Ephemerals;
@@ -15,8 +16,14 @@ import dev.baton.cli.session.SessionInfo;
 import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
 import dev.baton.client.event.ConnectionState;
-import dev.baton.server.health.Condition;
-import dev.baton.server.health.Verdict;
+import dev.baton.server.admin.contract.About;
+import dev.baton.server.admin.contract.Fields;
+import dev.baton.server.admin.contract.HealthReport;
+import dev.baton.server.admin.contract.Members;
+import dev.baton.server.admin.contract.Sessions;
+import dev.baton.server.admin.contract.Sessions.Session;
+import dev.baton.server.admin.contract.VotingView;
+import dev.baton.server.health.Presence;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -26,10 +33,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,13 +83,14 @@ final class EnsembleAnswers implements AutoCloseable {
     Map<String, @Nullable Object> read(String name, Map<String, String> parameters, @Nullable AuthInfo operator)
             throws InterruptedException {
         return switch (name) {
-            case "about" -> about();
-            case "health" -> health();
-            case "members" -> memberList();
+            case "about" -> Fields.of(about());
+            case "health" -> Fields.of(HealthReport.of(Health.of(ensemble()).verdict()));
+            case "members" -> Fields.of(memberList());
             case "monitor" -> monitor();
-            case "voting_view" -> votingView();
+            case "voting_view" -> Fields.of(votingView());
             case "locks" -> locks(operator);
-            case "sessions" -> isApache() ? sessions() : leader(operator).get(withParameters(name, parameters));
+            case "sessions" ->
+                isApache() ? Fields.of(sessions()) : leader(operator).get(withParameters(name, parameters));
             case "configuration" -> configuration(operator);
             // Forward only what the pages need. Not every GET is harmless: one of them takes a snapshot.
             case "backups",
@@ -115,12 +123,12 @@ final class EnsembleAnswers implements AutoCloseable {
     }
 
     /** Returns the state of the members, cached for a second because one page needs it for several commands. */
-    private List<MemberState> members() throws InterruptedException {
+    private EnsembleState ensemble() throws InterruptedException {
         if (ensemble.members().isEmpty() || System.nanoTime() - probedNanos > PROBE_NANOS) {
-            ensemble = EnsembleProbe.runBriefly(baton, ensemble.namedMembers());
+            ensemble = EnsembleProbe.runBriefly(baton.access(), ensemble.namedMembers());
             probedNanos = System.nanoTime();
         }
-        return ensemble.members();
+        return ensemble;
     }
 
     /**
@@ -151,7 +159,8 @@ final class EnsembleAnswers implements AutoCloseable {
         if (operatorClients.size() == OPERATORS_MAX && !operatorClients.containsKey(credentials)) {
             close();
         }
-        return operatorClients.computeIfAbsent(credentials, key -> BatonClient.connect(baton.clientOptions(operator)));
+        return operatorClients.computeIfAbsent(
+                credentials, key -> BatonClient.connect(baton.access().clientOptions(operator)));
     }
 
     /** Closes the operators' sessions. Unlike the other methods, this one can be called from any thread. */
@@ -173,30 +182,43 @@ final class EnsembleAnswers implements AutoCloseable {
         return isApache;
     }
 
-    private Map<String, @Nullable Object> about() throws InterruptedException {
+    private About about() throws InterruptedException {
         List<String> unsupported = new ArrayList<>(isApache() ? BATON_ONLY : List.of());
-        if (members().size() == 1 && members().get(0).isStandalone()) {
+        List<MemberState> members = ensemble().members();
+        if (members.size() == 1 && members.get(0).isStandalone()) {
             unsupported.add("members");
         }
-        List<String> hosts =
-                members().stream().map(state -> state.address().host()).toList();
-        return new LinkedHashMap<>(
-                Map.of("connect", baton.servers(), "name", displayName, "hosts", hosts, "unsupported", unsupported));
+        AdminClient admin =
+                MemberState.findLeader(members).map(MemberState::admin).orElse(null);
+        ServerAccess access = baton.access();
+        return new About(
+                displayName,
+                members.stream().map(state -> state.address().host()).toList(),
+                access.servers(),
+                access.tls() != null,
+                access.admin(),
+                admin == null ? null : admin.url(),
+                admin == null ? null : admin.member(),
+                unsupported);
     }
 
     /** Lists the connected sessions of all members, as {@code baton sessions} does. */
-    private Map<String, @Nullable Object> sessions() {
-        SessionInfo.Listing listing = SessionInfo.list(baton, ensemble);
-        List<Map<String, Object>> sessions = listing.sessions().stream()
-                .map(session -> Map.<String, Object>of(
-                        "session_id", "0x" + Long.toHexString(session.id()),
-                        "client", session.client(),
-                        "member", session.member(),
-                        "session_timeout", session.timeout(),
-                        "max_latency", session.maxLatency(),
-                        "ephemerals", session.ephemerals()))
+    private Sessions sessions() {
+        SessionInfo.Listing listing = SessionInfo.list(baton.access(), ensemble);
+        List<Session> sessions = listing.sessions().stream()
+                .map(one -> new Session(
+                        one.hexId(),
+                        one.ephemerals(),
+                        null,
+                        one.member(),
+                        one.client(),
+                        null,
+                        one.timeout(),
+                        null,
+                        null,
+                        one.maxLatency()))
                 .toList();
-        return new LinkedHashMap<>(Map.of("sessions", sessions, "missing", listing.missing()));
+        return new Sessions(sessions, listing.missing());
     }
 
     /** Returns the leader's main settings. Many Apache ZooKeeper servers offer them only as a four-letter word. */
@@ -205,7 +227,7 @@ final class EnsembleAnswers implements AutoCloseable {
         if (leading == null || leading.admin() != null) {
             return leader(operator).get("configuration");
         }
-        String text = FourLetterWord.require(baton, leading.address(), "conf");
+        String text = FourLetterWord.require(baton.access(), leading.address(), "conf");
         Map<String, @Nullable Object> settings = new LinkedHashMap<>();
         text.lines()
                 .map(line -> line.split("=", 2))
@@ -215,7 +237,7 @@ final class EnsembleAnswers implements AutoCloseable {
     }
 
     private @Nullable MemberState leading() throws InterruptedException {
-        return MemberState.findLeader(members()).orElse(null);
+        return MemberState.findLeader(ensemble().members()).orElse(null);
     }
 
     private AdminClient leader(@Nullable AuthInfo operator) throws InterruptedException {
@@ -234,63 +256,45 @@ final class EnsembleAnswers implements AutoCloseable {
         return operator == null ? admin : admin.withAuth(operator);
     }
 
-    private Map<String, @Nullable Object> health() throws InterruptedException {
-        members();
-        Verdict verdict = Health.of(ensemble).verdict();
-        Map<String, @Nullable Object> answer = new LinkedHashMap<>();
-        answer.put("level", verdict.level().label());
-        answer.put("spare_voters", verdict.spare());
-        answer.put(
-                "findings",
-                verdict.findings().stream()
-                        .map(one -> Map.of(
-                                "level", one.level().label(), "sentence", one.sentence(), "detail", one.detail()))
-                        .toList());
-        return answer;
-    }
-
-    private Map<String, @Nullable Object> memberList() throws InterruptedException {
+    private Members memberList() throws InterruptedException {
         MemberState leading = leading();
         if (leading != null && !leading.isLeader()) {
             throw new CommandException(ExitCode.FAILED, "This is a standalone server, not a member of an ensemble.");
         }
-        List<Map<String, @Nullable Object>> rows = new ArrayList<>();
-        for (MemberState state : members()) {
-            Member member = state.member();
-            Map<String, @Nullable Object> row = new LinkedHashMap<>();
-            row.put("id", member == null ? null : member.id());
-            row.put("address", state.address());
-            row.put("voter", member == null || member.voter());
-            row.put("leader", state.isLeader());
-            row.put("role", state.role());
-            String problem = problemOf(state);
-            // As in a member's own console: without a leader, a response is all that can be expected.
-            row.put("reachable", leading == null ? state.isAnswering() : state.isServing() && problem == null);
-            MemberState port = ensemble.silentPortOf(state);
-            row.put("problem", problem == null && port != null ? "client port: " + port.problem() : problem);
-            long lag = leading == null || state.isLeader() ? -1 : state.lag(leading);
-            row.put("lag_transactions", lag < 0 ? null : lag);
-            row.put("sync_millis", state.syncMillis());
-            row.put("connections", state.connections());
-            row.put("disk_free_bytes", state.diskFreeBytes());
-            row.put("heap_bytes", state.heapBytes());
-            row.put("heap_max_bytes", state.heapBytesMax());
-            Set<Condition> conditions = state.conditions();
-            row.put(
-                    "conditions",
-                    conditions == null
-                            ? null
-                            : conditions.stream().map(Condition::label).toList());
-            row.put("version", state.version());
-            rows.add(row);
-        }
-        Map<String, @Nullable Object> answer = new LinkedHashMap<>();
-        Member first = leading == null ? null : leading.member();
-        answer.put("self", null);
-        answer.put("leader", first == null ? -1 : first.id());
-        answer.put("ready", leading != null);
-        answer.put("members", rows);
-        return answer;
+        List<Members.Row> rows =
+                ensemble.members().stream().map(state -> rowOf(state, leading)).toList();
+        return new Members(null, null, null, null, leading == null ? -1 : leading.id(), leading != null, rows);
+    }
+
+    private Members.Row rowOf(MemberState state, @Nullable MemberState leading) {
+        Member member = state.member();
+        String problem = problemOf(state);
+        // As in a member's own console: without a leader, a response is all that can be expected.
+        boolean reachable = leading == null ? state.isAnswering() : state.isServing() && problem == null;
+        Presence answering = state.isServing() ? Presence.SERVING : Presence.ANSWERING;
+        MemberState port = ensemble.silentPortOf(state);
+        long lag = leading == null || state.isLeader() ? -1 : state.lag(leading);
+        return new Members.Row(
+                member == null ? null : member.id(),
+                state.address().toString(),
+                member == null || member.voter(),
+                state.isLeader(),
+                state.isCatchingUp() ? Presence.JOINING : reachable ? answering : Presence.MISSING,
+                reachable,
+                state.conditions(),
+                problem == null && port != null ? "client port: " + port.problem() : problem,
+                null,
+                null,
+                lag < 0 ? null : lag,
+                null,
+                new Members.Probe(
+                        state.role(),
+                        state.version(),
+                        state.connections(),
+                        state.syncMillis(),
+                        state.diskFreeBytes(),
+                        state.heapBytes(),
+                        state.heapBytesMax()));
     }
 
     private @Nullable String problemOf(MemberState state) {
@@ -322,40 +326,26 @@ final class EnsembleAnswers implements AutoCloseable {
         if (leading == null || !leading.isApache()) {
             return leader(operator).get("locks");
         }
-        return ZnodeAnswers.locks(
-                client(operator),
-                Ephemerals.of(baton, leading).values().stream().flatMap(List::stream));
+        Stream<String> ephemerals =
+                Ephemerals.of(baton.access(), leading).values().stream().flatMap(List::stream);
+        return Fields.of(LockAnswers.read(client(operator), ephemerals));
     }
 
-    private Map<String, @Nullable Object> votingView() throws InterruptedException {
-        List<MemberState> states = members();
+    private VotingView votingView() throws InterruptedException {
+        List<MemberState> states = ensemble().members();
         if (ensemble.namedMembers().isEmpty()) {
             throw new CommandException(
                     ExitCode.NOT_CONNECTED,
                     "The members are unknown, because no server has listed them. The Overview page shows the state of each"
                             + " server.");
         }
-        Map<String, @Nullable Object> voters = new TreeMap<>();
-        for (Member member : ensemble.namedMembers()) {
-            if (member.voter()) {
-                // A member may match no server, for example if the list has no client ports.
-                String clientAddress = states.stream()
-                        .filter(state -> member.equals(state.member()))
+        // A member may match no server, for example if the list has no client ports.
+        return VotingView.of(
+                ensemble.namedMembers().stream().map(Member::entry).toList(),
+                entry -> states.stream()
+                        .filter(state -> state.id() == entry.serverId())
                         .map(state -> state.address().toString())
                         .findFirst()
-                        .orElse("");
-                voters.put(
-                        Long.toString(member.id()),
-                        Map.of(
-                                "server_addresses",
-                                        List.of(member.entry().host() + ":"
-                                                + member.entry().quorumPort()),
-                                "election_addresses",
-                                        List.of(member.entry().host() + ":"
-                                                + member.entry().electionPort()),
-                                "client_address", clientAddress));
-            }
-        }
-        return new LinkedHashMap<>(Map.of("current_config", voters));
+                        .orElse(""));
     }
 }

@@ -81,7 +81,7 @@ public final class DoctorCommand implements Callable<Integer> {
             findings.add(HeapCheck.of(baton, ensemble.members()));
             findings.add(RootAclCheck.of(baton, sessionServers(ensemble)));
         } else {
-            baton.progress().begin("Checking");
+            baton.output().progress().begin("Checking");
             findings.addAll(new ConfigCheck(config, ServerProcess.find(config)).findings(!noData));
         }
         Table<Finding> table = new Table<Finding>()
@@ -102,7 +102,8 @@ public final class DoctorCommand implements Callable<Integer> {
         if (ensemble.members().stream().noneMatch(state -> state.isServing() && !state.isBlocked())) {
             return List.of();
         }
-        List<ServerAddress> servers = new ArrayList<>(ServerAddress.parse(baton.servers()));
+        List<ServerAddress> servers =
+                new ArrayList<>(ServerAddress.parse(baton.access().servers()));
         // Try the servers that are known to respond first.
         servers.sort(Comparator.comparing(server -> ensemble.members().stream()
                 .noneMatch(state -> state.isServing() && state.address().equals(server))));

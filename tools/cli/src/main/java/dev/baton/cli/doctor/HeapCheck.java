@@ -110,9 +110,9 @@ final class HeapCheck {
             }
             return values;
         }
-        int millis = (int) baton.timeout(WAIT).toMillis();
+        int millis = (int) baton.access().timeout(WAIT).toMillis();
         for (String word : List.of("mntr", "envi")) {
-            FourLetterWord.ask(member.address(), word, baton.tls(), millis)
+            FourLetterWord.ask(member.address(), word, baton.access().tls(), millis)
                     .lines()
                     .map(line -> line.replaceFirst("^zk_", "").split("[\t=]", 2))
                     .filter(pair -> pair.length == 2)
@@ -136,7 +136,7 @@ final class HeapCheck {
         if (DataTree.closingBytesOf(ephemerals, ephemerals * PATH_BYTES)
                 > MemoryBudget.of(SMALL_HEAP_BYTES).transactionBytesMax()) {
             try {
-                most = Ephemerals.of(baton, member).values().stream()
+                most = Ephemerals.of(baton.access(), member).values().stream()
                         .mapToLong(List::size)
                         .max()
                         .orElse(most);

@@ -22,10 +22,10 @@ final class RootAclCheck {
     /** Reads the ACL from the first of the given servers that provides it. */
     static Finding of(BatonCommand baton, List<ServerAddress> servers) {
         String problem = "no server is serving clients";
-        AuthInfo auth = baton.auth();
-        int millis = (int) baton.timeout(WAIT).toMillis();
+        AuthInfo auth = baton.access().auth();
+        int millis = (int) baton.access().timeout(WAIT).toMillis();
         for (ServerAddress server : servers) {
-            try (ShortSession session = ShortSession.open(server, baton.tls(), millis)) {
+            try (ShortSession session = ShortSession.open(server, baton.access().tls(), millis)) {
                 if (auth != null) {
                     session.authenticate(auth);
                 }

@@ -188,8 +188,9 @@ final class SettingsCheck {
 
     /** Members that accept each other's sessions have the same secret, or none at all. */
     private Finding checkCommonSecret(String name, List<MemberState> serving) throws IOException {
-        try (ShortSession session = ShortSession.open(
-                serving.get(0).address(), baton.tls(), (int) baton.timeout(WAIT).toMillis())) {
+        try (ShortSession session =
+                ShortSession.open(serving.get(0).address(), baton.access().tls(), (int)
+                        baton.access().timeout(WAIT).toMillis())) {
             if (!session.hasPredictablePassword()) {
                 return Finding.ok(name, "Sessions can move between " + addresses(serving) + ".");
             }
@@ -204,15 +205,16 @@ final class SettingsCheck {
     }
 
     private List<List<MemberState>> groupBySecret(List<MemberState> serving) throws IOException {
-        int millis = (int) baton.timeout(WAIT).toMillis();
+        int millis = (int) baton.access().timeout(WAIT).toMillis();
         List<List<MemberState>> groups = new ArrayList<>();
         List<MemberState> left = new ArrayList<>(serving);
         while (!left.isEmpty()) {
             MemberState first = left.remove(0);
             List<MemberState> group = new ArrayList<>(List.of(first));
             for (MemberState other : left) {
-                try (ShortSession session = ShortSession.open(first.address(), baton.tls(), millis)) {
-                    if (session.closeAt(other.address(), baton.tls(), millis)) {
+                try (ShortSession session =
+                        ShortSession.open(first.address(), baton.access().tls(), millis)) {
+                    if (session.closeAt(other.address(), baton.access().tls(), millis)) {
                         group.add(other);
                     }
                 }

@@ -1,12 +1,13 @@
 package dev.baton.cli.ensemble;
 
-import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAccess;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.AdminClient.Rejection;
 import dev.baton.server.admin.AdminError;
+import dev.baton.server.admin.contract.MemberSummary;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,7 +26,7 @@ final class AdminPorts {
     /** The timeout for admin commands, which can take longer than a status query. */
     private static final Duration WAIT = Duration.ofSeconds(30);
 
-    private final BatonCommand baton;
+    private final ServerAccess access;
     private final ServerQueries queries;
     private final Set<String> asked = new HashSet<>();
     private final List<Port> ports = new ArrayList<>();
@@ -49,8 +50,8 @@ final class AdminPorts {
         }
     }
 
-    AdminPorts(BatonCommand baton, ServerQueries queries) {
-        this.baton = baton;
+    AdminPorts(ServerAccess access, ServerQueries queries) {
+        this.access = access;
         this.queries = queries;
     }
 
@@ -63,15 +64,15 @@ final class AdminPorts {
             // A server that hangs would only cost another timeout.
             if (!server.hasTimedOut() || servers.stream().allMatch(MemberState::hasTimedOut)) {
                 // By default, an admin port listens on loopback only.
-                urls.addAll(baton.adminUrls(address.hasLoopbackAlias() ? "localhost" : address.host()));
-                urls.addAll(baton.adminUrls(address.host()));
+                urls.addAll(access.adminUrls(address.hasLoopbackAlias() ? "localhost" : address.host()));
+                urls.addAll(access.adminUrls(address.host()));
             }
         }
         urls.removeAll(asked);
         asked.addAll(urls);
         // Any program may listen on these ports, so the queries that identify them carry no credentials.
         List<AdminClient> clients =
-                urls.stream().map(url -> AdminClient.of(baton, url, WAIT)).toList();
+                urls.stream().map(url -> AdminClient.of(access, url, WAIT)).toList();
         Map<AdminClient, Boolean> listening = queries.askAll(clients, true, AdminClient::isListening);
         List<AdminClient> open = clients.stream()
                 .filter(client -> listening.getOrDefault(client, false))
@@ -89,9 +90,10 @@ final class AdminPorts {
 
     private Optional<Port> ask(AdminClient client) {
         try {
-            AdminView view = new AdminView(client, client.get(AdminView.COMMAND));
-            List<Long> clientPorts = List.of(view.number("client_port"), view.number("secure_client_port"));
-            return Optional.of(new Port(client, view.number("server_id"), clientPorts, view));
+            AdminView view = AdminView.of(client);
+            MemberSummary summary = view.summary();
+            List<Long> clientPorts = List.of((long) summary.clientPort(), (long) summary.secureClientPort());
+            return Optional.of(new Port(client, summary.serverId(), clientPorts, view));
         } catch (CommandException e) {
             if (e.exitCode() != ExitCode.VERSION) {
                 // By default, a server refuses commands at all addresses but localhost, so that is no fault.
@@ -174,7 +176,7 @@ final class AdminPorts {
             AdminClient admin = port.client().forMember(byId ? id : port.id());
             Optional<Map<String, @Nullable Object>> metrics = admin.tryGet("monitor");
             if (metrics.isPresent()) {
-                return state.withAdmin(admin.withAuth(baton.auth()), metrics.get());
+                return state.withAdmin(admin.withAuth(access.auth()), metrics.get());
             }
         }
         return state;

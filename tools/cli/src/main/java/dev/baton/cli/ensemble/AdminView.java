@@ -1,18 +1,22 @@
 package dev.baton.cli.ensemble;
 
+import dev.baton.cli.CommandException;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.Problem;
-import dev.baton.server.health.Condition;
+import dev.baton.server.admin.contract.MemberReport;
+import dev.baton.server.admin.contract.MemberSummary;
+import dev.baton.server.admin.contract.Members;
 import dev.baton.server.health.Presence;
 import dev.baton.server.health.Verdict;
+import dev.baton.server.stats.ServerMode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +26,14 @@ import org.jspecify.annotations.Nullable;
  * @param admin the admin port through which the member was asked
  * @param summary the member's response to {@code member_summary}
  */
-record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
-    static final String COMMAND = "member_summary";
+record AdminView(AdminClient admin, MemberSummary summary) {
+    /** What is known about a member that cannot be asked yet, because its leader is still sending it data. */
+    private static final MemberReport CATCHING_UP =
+            new MemberReport(ServerMode.NOT_SERVING, null, -1, null, List.of(), true, null, null, null);
+
+    static AdminView of(AdminClient admin) {
+        return new AdminView(admin, admin.get("member_summary", MemberSummary.class));
+    }
 
     /** Returns whether the member is in contact with a leader, and so can relay commands. */
     boolean relays() {
@@ -33,7 +43,7 @@ record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
 
     /** Returns the configuration in force; empty for a standalone server. */
     String config() {
-        return String.valueOf(summary.get("config"));
+        return summary.config();
     }
 
     List<Member> members() {
@@ -49,16 +59,17 @@ record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
      */
     @Nullable
     EnsembleState read(ServerQueries queries, List<MemberState> given) throws InterruptedException {
-        Map<Long, AdminView> views = new HashMap<>(Map.of(number("server_id"), this));
+        Map<Long, AdminView> views = new HashMap<>(Map.of(summary.serverId(), this));
         AdminView source = this;
         if (relays()) {
-            if (!relay(queries, List.of(number("leader")), views)) {
+            Long leader = summary.leader();
+            if (leader == null || !relay(queries, List.of(leader), views)) {
                 return null;
             }
-            source = Objects.requireNonNull(views.get(number("leader")));
-            List<Long> serving = AdminClient.objects(source.summary, "members")
-                    .filter(other -> Presence.SERVING.label().equals(other.get("state")))
-                    .map(other -> Long.valueOf(String.valueOf(other.get("id"))))
+            source = Objects.requireNonNull(views.get(leader));
+            List<Long> serving = source.others()
+                    .filter(other -> other.state() == Presence.SERVING)
+                    .map(Members.Row::id)
                     .toList();
             if (!relay(queries, serving, views)) {
                 return null;
@@ -78,22 +89,29 @@ record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
         if (list.isEmpty()) {
             states.add(stateAt(given.get(0).address()));
         }
-        return new EnsembleState(list, states, null, source.verdict(), given, List.of());
+        Verdict verdict = new Verdict(source.summary.findings(), source.summary.spareVoters());
+        return new EnsembleState(list, states, null, verdict, given, List.of());
     }
 
     /** Adds the views of members, and returns whether all of them have answered. */
     private boolean relay(ServerQueries queries, List<Long> ids, Map<Long, AdminView> views)
             throws InterruptedException {
         List<Long> asked = ids.stream().filter(id -> !views.containsKey(id)).toList();
-        queries.askAll(asked, false, id -> admin.forMember(id).tryGet(COMMAND))
-                .forEach((id, answer) -> answer.ifPresent(json -> views.put(id, new AdminView(admin, json))));
+        queries.askAll(asked, false, this::ask).forEach((id, view) -> view.ifPresent(found -> views.put(id, found)));
         return views.keySet().containsAll(ids);
+    }
+
+    private Optional<AdminView> ask(long id) {
+        try {
+            return Optional.of(of(admin.forMember(id)));
+        } catch (CommandException e) {
+            return Optional.empty();
+        }
     }
 
     /** In containers, a member often lists itself with a wildcard host. The files of the others have its name. */
     private static Member withRealHost(Member member, Collection<AdminView> views) {
-        Stream<Member> entries = views.stream()
-                .flatMap(view -> Member.ofConfig(String.valueOf(view.summary.get("file_config"))).stream());
+        Stream<Member> entries = views.stream().flatMap(view -> Member.ofConfig(view.summary.fileConfig()).stream());
         return Stream.concat(Stream.of(member), entries)
                 .filter(entry -> entry.id() == member.id() && !entry.hasWildcardHost())
                 .findFirst()
@@ -110,42 +128,30 @@ record AdminView(AdminClient admin, Map<String, @Nullable Object> summary) {
     }
 
     private int clientPort(boolean tls) {
-        long plain = number("client_port");
-        long secure = number("secure_client_port");
-        return (int) (plain < 0 || tls && secure > 0 ? secure : plain);
+        int plain = summary.clientPort();
+        int secure = summary.secureClientPort();
+        return plain < 0 || tls && secure > 0 ? secure : plain;
     }
 
     private MemberState stateAt(ServerAddress address) {
-        return MemberState.of(address, String.valueOf(summary.get("srvr")), true);
+        MemberReport report = summary.srvr() == null ? summary.report() : Srvr.parse(summary.srvr());
+        return report == null
+                ? MemberState.unreachable(address, Problem.of("its admin port reports no state"))
+                : MemberState.of(address, report, true);
     }
 
     private MemberState stateOfAbsent(Member member, ServerAddress address) {
-        Map<?, ?> seen = AdminClient.objects(summary, "members")
-                .filter(other -> Long.valueOf(member.id()).equals(other.get("id")))
+        Members.Row seen = others().filter(other -> Objects.equals(other.id(), member.id()))
                 .findFirst()
                 .orElseThrow();
-        Problem problem = Problem.of(
-                seen.get("problem") instanceof String text ? text : "running, but cannot be asked without a leader");
-        return Presence.JOINING.label().equals(seen.get("state"))
-                ? new MemberState(address, member, Srvr.CATCHING_UP, problem, Map.of(), null, true)
+        Problem problem =
+                Problem.of(Objects.requireNonNullElse(seen.problem(), "running, but cannot be asked without a leader"));
+        return seen.state() == Presence.JOINING
+                ? new MemberState(address, member, CATCHING_UP, problem, Map.of(), null, true)
                 : MemberState.unreachable(address, problem);
     }
 
-    private Verdict verdict() {
-        List<Verdict.Finding> findings = AdminClient.objects(summary, "findings")
-                .map(finding -> new Verdict.Finding(
-                        Verdict.Level.valueOf(
-                                String.valueOf(finding.get("level")).toUpperCase(Locale.ROOT)),
-                        String.valueOf(finding.get("sentence")),
-                        String.valueOf(finding.get("detail")),
-                        Condition.ofLabel(String.valueOf(finding.get("condition")))))
-                .toList();
-        long spare = number("spare_voters");
-        return new Verdict(findings, spare < 0 ? null : (int) spare);
-    }
-
-    /** Returns a number in the summary, or -1. */
-    long number(String name) {
-        return summary.get(name) instanceof Number number ? number.longValue() : -1;
+    private Stream<Members.Row> others() {
+        return summary.members() == null ? Stream.of() : summary.members().stream();
     }
 }

@@ -1,8 +1,10 @@
 package dev.baton.cli.ensemble;
 
 import dev.baton.cli.BatonCommand;
+import dev.baton.cli.ServerAccess;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.Problem;
+import dev.baton.server.admin.contract.MemberReport;
 import dev.baton.server.stats.ServerMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +26,8 @@ public final class EnsembleProbe {
      *
      * @param lastList the members to ask if no server lists them now
      */
-    public static EnsembleState runBriefly(BatonCommand baton, List<Member> lastList) throws InterruptedException {
-        return run(baton, new ServerQueries(baton, true), List.of(), lastList);
+    public static EnsembleState runBriefly(ServerAccess access, List<Member> lastList) throws InterruptedException {
+        return run(access, new ServerQueries(access, true), List.of(), lastList);
     }
 
     /**
@@ -35,50 +37,51 @@ public final class EnsembleProbe {
      * @param others the servers to ask besides those in the connect string
      * @param lastList the members to ask if no server lists them now
      */
-    public static EnsembleState runPatiently(BatonCommand baton, List<ServerAddress> others, List<Member> lastList)
+    public static EnsembleState runPatiently(ServerAccess access, List<ServerAddress> others, List<Member> lastList)
             throws InterruptedException {
-        return run(baton, new ServerQueries(baton, false), others, lastList);
+        return run(access, new ServerQueries(access, false), others, lastList);
     }
 
     /** Like {@link #runPatiently}, but prints the notes, and fails if no server is listening. */
     public static EnsembleState require(BatonCommand baton) throws InterruptedException {
-        EnsembleState ensemble = runPatiently(baton, List.of(), List.of());
-        ensemble.notes().forEach(baton::printNote);
+        ServerAccess access = baton.access();
+        baton.output().expectResponse(access);
+        EnsembleState ensemble = runPatiently(access, List.of(), List.of());
+        ensemble.notes().forEach(baton.output()::printNote);
         if (ensemble.members().stream().noneMatch(MemberState::isAnswering)) {
-            baton.requireListener();
+            access.requireListener();
         }
         return ensemble;
     }
 
     /** Returns the state of a single server, which need not be a member. */
-    public static MemberState ask(BatonCommand baton, ServerAddress server) {
-        return new ServerQueries(baton, false).srvr(server);
+    public static MemberState ask(ServerAccess access, ServerAddress server) {
+        return new ServerQueries(access, false).srvr(server);
     }
 
     /** Returns why a server does not let this machine open a session and read, or null if it does. */
-    public static @Nullable Problem trySession(BatonCommand baton, ServerAddress server) {
-        return new ServerQueries(baton, false).config(server).problem();
+    public static @Nullable Problem trySession(ServerAccess access, ServerAddress server) {
+        return new ServerQueries(access, false).config(server).problem();
     }
 
     /** Returns the IDs of the voters that a server has read from its own file, or none if it does not tell. */
-    public static Set<Long> votersInFileOf(BatonCommand baton, ServerAddress server) {
-        return Member.ofConfig(new ServerQueries(baton, false).config(server).text()).stream()
+    public static Set<Long> votersInFileOf(ServerAccess access, ServerAddress server) {
+        return Member.ofConfig(new ServerQueries(access, false).config(server).text()).stream()
                 .filter(Member::voter)
                 .map(Member::id)
                 .collect(Collectors.toSet());
     }
 
     private static EnsembleState run(
-            BatonCommand baton, ServerQueries queries, List<ServerAddress> others, List<Member> lastList)
+            ServerAccess access, ServerQueries queries, List<ServerAddress> others, List<Member> lastList)
             throws InterruptedException {
-        baton.expectResponse();
-        List<ServerAddress> connect = ServerAddress.parse(baton.servers());
+        List<ServerAddress> connect = ServerAddress.parse(access.servers());
         List<MemberState> given =
                 queries.srvr(Stream.concat(connect.stream(), others.stream()).toList());
         List<MemberState> clientPorts = given.stream()
                 .filter(state -> connect.contains(state.address()))
                 .toList();
-        AdminPorts ports = new AdminPorts(baton, queries);
+        AdminPorts ports = new AdminPorts(access, queries);
         ports.find(given);
         AdminView view = ports.bestView();
         EnsembleState ensemble = view == null ? null : view.read(queries, given);
@@ -131,8 +134,8 @@ public final class EnsembleProbe {
 
     private static List<ServerMode> modesOf(List<MemberState> states) {
         return states.stream()
-                .flatMap(state -> Stream.ofNullable(state.srvr()))
-                .map(Srvr::mode)
+                .flatMap(state -> Stream.ofNullable(state.report()))
+                .map(MemberReport::mode)
                 .toList();
     }
 }

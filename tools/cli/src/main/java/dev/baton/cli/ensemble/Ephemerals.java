@@ -1,7 +1,7 @@
 package dev.baton.cli.ensemble;
 
-import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
+import dev.baton.cli.ServerAccess;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.FourLetterWord;
 import java.util.ArrayList;
@@ -22,9 +22,9 @@ public final class Ephemerals {
      *
      * @throws CommandException if the member responds on neither port
      */
-    public static Map<Long, List<String>> of(BatonCommand baton, MemberState member) {
+    public static Map<Long, List<String>> of(ServerAccess access, MemberState member) {
         AdminClient admin = member.admin();
-        return admin == null ? of(FourLetterWord.require(baton, member.address(), "dump")) : of(admin);
+        return admin == null ? of(FourLetterWord.require(access, member.address(), "dump")) : of(admin);
     }
 
     /** Returns the ephemeral paths by session ID, from a server's admin HTTP endpoint. */

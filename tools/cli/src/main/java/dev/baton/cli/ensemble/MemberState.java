@@ -3,21 +3,22 @@ package dev.baton.cli.ensemble;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.Problem;
+import dev.baton.server.admin.contract.MemberReport;
 import dev.baton.server.health.Condition;
 import dev.baton.server.stats.ServerMode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a member, as found by a probe.
  *
  * @param member the member's entry, or null if the configuration does not list this server
- * @param srvr what the server says about itself, or null if it did not respond
+ * @param report what the server says about itself, or null if it did not respond
  * @param problem why the server is not serving clients or is degraded; otherwise null
  * @param metrics the metrics from its admin HTTP endpoint; empty if that did not respond
  * @param admin a client for its admin HTTP endpoint, or null if that did not respond
@@ -26,19 +27,25 @@ import org.jspecify.annotations.Nullable;
 public record MemberState(
         ServerAddress address,
         @Nullable Member member,
-        @Nullable Srvr srvr,
+        @Nullable MemberReport report,
         @Nullable Problem problem,
         Map<String, @Nullable Object> metrics,
         @Nullable AdminClient admin,
         boolean isRelayed) {
     private static final long COUNTER = 0xffff_ffffL;
+    private static final String BATON = "-baton-";
 
     /** Returns the state of a server that has sent a response to {@code srvr}. */
-    static MemberState of(ServerAddress server, String response, boolean isRelayed) {
-        Srvr srvr = Srvr.parse(response);
-        // A server without a role sends the reason instead of its statistics.
-        Problem problem = srvr == null || srvr.mode() == ServerMode.NOT_SERVING ? Problem.of(response.strip()) : null;
-        return new MemberState(server, null, srvr, problem, Map.of(), null, isRelayed);
+    static MemberState of(ServerAddress server, String response) {
+        MemberReport report = Srvr.parse(response);
+        return report == null ? unreachable(server, Problem.of(response.strip())) : of(server, report, false);
+    }
+
+    static MemberState of(ServerAddress server, MemberReport report, boolean isRelayed) {
+        String network = report.networkProblem() == null ? "" : ": " + report.networkProblem();
+        Problem problem =
+                report.mode() == ServerMode.NOT_SERVING ? Problem.of(MemberReport.NOT_SERVING + network) : null;
+        return new MemberState(server, null, report, problem, Map.of(), null, isRelayed);
     }
 
     static MemberState unreachable(ServerAddress server, Problem problem) {
@@ -46,15 +53,15 @@ public record MemberState(
     }
 
     MemberState withMember(@Nullable Member entry) {
-        return new MemberState(address, entry, srvr, problem, metrics, admin, isRelayed);
+        return new MemberState(address, entry, report, problem, metrics, admin, isRelayed);
     }
 
     MemberState withProblem(@Nullable Problem found) {
-        return new MemberState(address, member, srvr, found, metrics, admin, isRelayed);
+        return new MemberState(address, member, report, found, metrics, admin, isRelayed);
     }
 
     MemberState withAdmin(AdminClient client, Map<String, @Nullable Object> values) {
-        return new MemberState(address, member, srvr, problem, values, client, isRelayed);
+        return new MemberState(address, member, report, problem, values, client, isRelayed);
     }
 
     /** Returns the server ID, or -1 if the member list does not name this server. */
@@ -88,22 +95,24 @@ public record MemberState(
 
     /** Returns the number of client connections, or null if that is unknown. */
     public @Nullable Long connections() {
-        Long count = srvr == null ? null : srvr.connections();
+        Long count = report == null ? null : report.connections();
         // A direct query counts its own connection. A relayed one does not use the client port.
         return count == null ? null : (Long) Math.max(0, count - (isRelayed ? 0 : 1));
     }
 
     /** Returns the name of the member's role, such as {@code follower}, or null if it has none or did not respond. */
     public @Nullable String role() {
-        return srvr == null || is(ServerMode.NOT_SERVING) ? null : srvr.mode().label();
+        return report == null || is(ServerMode.NOT_SERVING)
+                ? null
+                : report.mode().label();
     }
 
     boolean hasModeOf(MemberState other) {
-        return srvr != null && other.is(srvr.mode());
+        return report != null && other.is(report.mode());
     }
 
     private boolean is(ServerMode mode) {
-        return srvr != null && srvr.mode() == mode;
+        return report != null && report.mode() == mode;
     }
 
     /** Returns whether the member is serving clients, either as part of a quorum or as a standalone server. */
@@ -113,7 +122,7 @@ public record MemberState(
 
     /** Returns whether the server has responded, with or without a quorum. */
     public boolean isAnswering() {
-        return srvr != null;
+        return report != null;
     }
 
     /** Returns whether the member has no quorum. It may still be serving reads. */
@@ -121,19 +130,19 @@ public record MemberState(
         return isReadOnly() || is(ServerMode.NOT_SERVING);
     }
 
-    /** Returns {@link Srvr#waiting}, or null if the member is not deliberately waiting. */
+    /** Returns {@link MemberReport#waiting}, or null if the member is not deliberately waiting. */
     public @Nullable String waiting() {
-        return srvr == null ? null : srvr.waiting();
+        return report == null ? null : report.waiting();
     }
 
-    /** Returns {@link Srvr#dataProblem}, or null if the member's data is not known to differ. */
+    /** Returns {@link MemberReport#dataProblem}, or null if the member's data is not known to differ. */
     public @Nullable String dataProblem() {
-        return srvr == null ? null : srvr.dataProblem();
+        return report == null ? null : report.dataProblem();
     }
 
-    /** Returns {@link Srvr#networkProblem}, or null if no connections to other members are known to fail. */
+    /** Returns {@link MemberReport#networkProblem}, or null if no connections to other members are known to fail. */
     public @Nullable String networkProblem() {
-        return srvr == null ? null : srvr.networkProblem();
+        return report == null ? null : report.networkProblem();
     }
 
     /** Returns the condition to show if there is room for only one, or null if the member reports no fault. */
@@ -148,7 +157,7 @@ public record MemberState(
 
     /** Returns whether the member has found its leader and is still catching up. */
     public boolean isCatchingUp() {
-        return srvr != null && srvr.isCatchingUp();
+        return report != null && report.catchingUp();
     }
 
     /** Returns whether the member has no quorum, but answers reads. */
@@ -206,7 +215,7 @@ public record MemberState(
 
     /** Returns the last transaction that the member has applied, or -1. */
     public long zxid() {
-        return srvr == null ? -1 : srvr.zxid();
+        return report == null ? -1 : report.zxid();
     }
 
     /** Returns whether this member is the server at an address, which may use a different name for the same host. */
@@ -228,13 +237,19 @@ public record MemberState(
 
     /** Returns whether the server is known to run Apache ZooKeeper. */
     public boolean isApache() {
-        Srvr.Version version = srvr == null ? null : srvr.version();
-        return version != null && version.isApache();
+        return report != null && report.version() != null && !report.version().contains(BATON);
     }
 
     /** Returns the name and the version of the server, or null. */
     public @Nullable String version() {
-        return srvr == null ? null : Objects.toString(srvr.version(), null);
+        String text = report == null ? null : report.version();
+        if (text == null) {
+            return null;
+        }
+        return isApache()
+                ? "zookeeper " + text.replaceFirst("[-,].*", "")
+                : "baton "
+                        + text.substring(text.indexOf(BATON) + BATON.length()).replaceFirst(",.*", "");
     }
 
     /** Returns the free bytes on the data disk or the log disk, whichever has less, or null. */
@@ -266,14 +281,14 @@ public record MemberState(
 
     /** Returns whether the member reports a condition. */
     public boolean has(Condition condition) {
-        return srvr != null && srvr.conditions().contains(condition);
+        return report != null && report.conditions().contains(condition);
     }
 
     /** Returns the conditions that the member reports, or null if they are unknown, as for Apache ZooKeeper. */
     public @Nullable Set<Condition> conditions() {
-        return srvr == null || srvr.conditions().isEmpty() && (version() == null || isApache())
+        return report == null || report.conditions().isEmpty() && (version() == null || isApache())
                 ? null
-                : srvr.conditions();
+                : new TreeSet<>(report.conditions());
     }
 
     /** Returns the 99th percentile of the log's fsync latency, or null. */

@@ -1,6 +1,6 @@
 package dev.baton.cli.ensemble;
 
-import dev.baton.cli.BatonCommand;
+import dev.baton.cli.ServerAccess;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.FourLetterWord;
 import dev.baton.cli.net.Problem;
@@ -56,11 +56,11 @@ final class ServerQueries {
         }
     }
 
-    ServerQueries(BatonCommand baton, boolean isBrief) {
-        this.tls = baton.tls();
-        this.auth = baton.auth();
-        this.timeoutMillis = (int) baton.timeout(WAIT).toMillis();
-        this.patienceMillis = baton.timeout(isBrief ? BRIEF_WAIT : WAIT).toMillis();
+    ServerQueries(ServerAccess access, boolean isBrief) {
+        this.tls = access.tls();
+        this.auth = access.auth();
+        this.timeoutMillis = (int) access.timeout(WAIT).toMillis();
+        this.patienceMillis = access.timeout(isBrief ? BRIEF_WAIT : WAIT).toMillis();
     }
 
     boolean usesTls() {
@@ -143,7 +143,7 @@ final class ServerQueries {
                                 + ". It may have reached maxClientCnxns, maxCnxns or its open file limit");
             }
             slowestMillis.accumulateAndGet(millisSince(start), Math::max);
-            return MemberState.of(server, text, false);
+            return MemberState.of(server, text);
         } catch (IOException e) {
             return MemberState.unreachable(server, Problem.of(e));
         }

@@ -1,5 +1,6 @@
 package dev.baton.cli.ensemble;
 
+import dev.baton.server.admin.contract.MemberReport;
 import dev.baton.server.health.Condition;
 import dev.baton.server.stats.ServerMode;
 import java.util.Arrays;
@@ -11,51 +12,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server's response to {@code srvr}. That is the only report that every Apache ZooKeeper server gives, and it is meant
- * for people, so this record is the one place that knows its wording.
- *
- * @param version the server's version; null while it has no role
- * @param zxid the last transaction that the server has applied, or -1
- * @param connections the number of client connections, or null
- * @param isCatchingUp whether the server has found its leader, and is still receiving data
- * @param waiting whom the server is waiting for in order to protect data, for how long, and how to end the wait, as a
- *     clause to follow its address
- * @param dataProblem how the server's data differs from that of others, with the remedy
- * @param networkProblem the server's failing connections to others, as a clause to follow its address
+ * Parses a server's response to {@code srvr}. That is the only report that every Apache ZooKeeper server gives, and it is
+ * meant for people, so this class is the one place that knows its wording.
  */
-public record Srvr(
-        ServerMode mode,
-        @Nullable Version version,
-        long zxid,
-        @Nullable Long connections,
-        Set<Condition> conditions,
-        boolean isCatchingUp,
-        @Nullable String waiting,
-        @Nullable String dataProblem,
-        @Nullable String networkProblem) {
-    /** What is known about a member that cannot be asked yet, because its leader is still sending it data. */
-    static final Srvr CATCHING_UP = new Srvr(ServerMode.NOT_SERVING, null, -1, null, Set.of(), true, null, null, null);
-
-    private static final String BATON = "-baton-";
-
-    /** The product that a server runs. */
-    public record Version(boolean isApache, String number) {
-        /** Parses {@code 3.9.5-COMMIT, built on ...} or {@code 3.9.5-baton-0.1.0, built on ...}. */
-        private static Version parse(String text) {
-            int baton = text.indexOf(BATON);
-            return baton < 0
-                    ? new Version(true, text.replaceFirst("[-,].*", ""))
-                    : new Version(false, text.substring(baton + BATON.length()).replaceFirst(",.*", ""));
-        }
-
-        @Override
-        public String toString() {
-            return (isApache ? "zookeeper " : "baton ") + number;
-        }
-    }
+public final class Srvr {
+    private Srvr() {}
 
     /** Parses a response. Returns null if it is something else, such as the error page of a web server. */
-    public static @Nullable Srvr parse(String text) {
+    public static @Nullable MemberReport parse(String text) {
         Map<String, String> lines = new HashMap<>();
         text.lines()
                 .map(line -> line.split(": ", 2))
@@ -68,7 +32,6 @@ public record Srvr(
         if (mode == null) {
             return null;
         }
-        String version = lines.get("Zookeeper version");
         String zxid = lines.get("Zxid");
         String connections = lines.get("Connections");
         String dataProblem = lines.get("Data problem");
@@ -80,9 +43,9 @@ public record Srvr(
         if (dataProblem != null) {
             conditions.add(Condition.DATA_DIFFERS);
         }
-        return new Srvr(
+        return new MemberReport(
                 mode,
-                version == null ? null : Version.parse(version),
+                lines.get("Zookeeper version"),
                 zxid == null ? -1 : Long.parseUnsignedLong(zxid.replaceFirst("^0x", ""), 16),
                 connections == null ? null : Long.valueOf(connections),
                 conditions,

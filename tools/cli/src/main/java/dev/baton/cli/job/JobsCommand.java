@@ -63,16 +63,17 @@ public final class JobsCommand implements Callable<Integer> {
         } else if (!listing.rows().isEmpty() || listing.refused().isEmpty()) {
             baton.printer().print(JobRow.table(), listing.rows());
         }
-        listing.damaged().forEach(job -> baton.printNote("Cannot parse the state of the job " + job + "."));
+        listing.damaged().forEach(job -> baton.output().printNote("Cannot parse the state of the job " + job + "."));
         Subtree.requireNone(listing.refused());
         if (!listing.damaged().isEmpty()) {
             return ExitCode.FAILED;
         }
         if (listing.rows().isEmpty()) {
-            baton.printNote(
-                    root != null && client.exists(root).isEmpty()
-                            ? "No jobs found: " + root + " does not exist."
-                            : "There is no job at or below " + String.join(" or ", roots) + ".");
+            baton.output()
+                    .printNote(
+                            root != null && client.exists(root).isEmpty()
+                                    ? "No jobs found: " + root + " does not exist."
+                                    : "There is no job at or below " + String.join(" or ", roots) + ".");
         }
         return ExitCode.OK;
     }
@@ -108,7 +109,7 @@ public final class JobsCommand implements Callable<Integer> {
                         accepted ? "Requested a run of " + path + "." : "A run of " + path + " is already waiting.",
                         Map.of("job", path, "accepted", accepted, "instances", instances));
         if (instances == 0) {
-            baton.printNote("No instance of the job is up. The first one that starts will run it.");
+            baton.output().printNote("No instance of the job is up. The first one that starts will run it.");
         }
         return ExitCode.OK;
     }
@@ -133,8 +134,8 @@ public final class JobsCommand implements Callable<Integer> {
                 JobInspector.on(baton.client()).job(path).pause().running();
         baton.printer()
                 .print("Paused " + path + ".", Map.of("job", path, "paused", true, "running", running.isPresent()));
-        running.ifPresent(
-                run -> baton.printNote("The current run on " + Printer.oneLine(run.instance()) + " continues."));
+        running.ifPresent(run ->
+                baton.output().printNote("The current run on " + Printer.oneLine(run.instance()) + " continues."));
         return ExitCode.OK;
     }
 

@@ -76,8 +76,9 @@ final class HolderReporter {
                 .map(owner -> "process " + owner.pid() + " on " + owner.host() + " (thread " + owner.thread() + ", "
                         + session + ")")
                 .orElse(session);
-        baton.printNote("Waiting for " + path + ": held by " + Printer.oneLine(name) + ", which requested it "
-                + Printer.age(holder.since()) + " ago.");
+        baton.output()
+                .printNote("Waiting for " + path + ": held by " + Printer.oneLine(name) + ", which requested it "
+                        + Printer.age(holder.since()) + " ago.");
         return holder;
     }
 }

@@ -68,7 +68,7 @@ public final class LockCommand implements Callable<Integer> {
         try (LockHandle lock = acquire(client)) {
             return lock.run(lease -> runCommand(lock, lease));
         } catch (LockLostException e) {
-            baton.printNote("The command did not finish under the lock: " + e.getMessage());
+            baton.output().printNote("The command did not finish under the lock: " + e.getMessage());
             return ExitCode.FAILED;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -77,8 +77,9 @@ public final class LockCommand implements Callable<Integer> {
             if (!e.isBusy()) {
                 throw e;
             }
-            baton.printNote("Another client holds the lock " + path + ". To see which, run: " + baton.commandPrefix()
-                    + "locks " + Printer.quoted(path));
+            baton.output()
+                    .printNote("Another client holds the lock " + path + ". To see which, run: " + baton.commandPrefix()
+                            + "locks " + Printer.quoted(path));
             return ExitCode.FAILED;
         } finally {
             released.countDown();
@@ -87,10 +88,10 @@ public final class LockCommand implements Callable<Integer> {
 
     /** Returns only when nothing runs that needs the lock. A signal and the early warning both interrupt it. */
     private int runCommand(LockHandle lock, LockContext lease) throws IOException {
-        lease.onCancel(() -> baton.printNote("May lose the lock " + path + ". Terminating the command."));
+        lease.onCancel(() -> baton.output().printNote("May lose the lock " + path + ". Terminating the command."));
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("BATON_FENCING_TOKEN", Long.toString(lock.fencingToken()));
-        return GuardedCommand.run(builder, lock::remainingLease, baton::printNote);
+        return GuardedCommand.run(builder, lock::remainingLease, baton.output()::printNote);
     }
 
     private LockHandle acquire(BatonClient client) throws InterruptedException {
@@ -102,7 +103,7 @@ public final class LockCommand implements Callable<Integer> {
         } finally {
             reporter.stop();
             // From here on, the terminal belongs to the command.
-            baton.endProgress();
+            baton.output().endProgress();
         }
     }
 

@@ -6,21 +6,16 @@ import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
 import dev.baton.cli.znode.Subtree;
 import dev.baton.client.BatonClient;
-import dev.baton.client.error.NoAuthException;
-import dev.baton.client.error.NoNodeException;
 import dev.baton.data.Stat;
 import dev.baton.recipes.lock.LockInspector;
 import dev.baton.recipes.lock.LockInspector.LockStatus;
 import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.LockParticipant;
-import dev.baton.wire.path.ZnodePath;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +35,7 @@ public final class LocksCommand implements Callable<Integer> {
     private final BatonCommand baton;
 
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "A lock, or a parent of locks. Default: /locks.")
-    private String path = "/locks";
+    private String path = LockSearch.DEFAULT_ROOT;
 
     @Option(names = "--release", description = "Forcibly release the locks. Their holders may still be running.")
     private boolean release;
@@ -83,53 +78,39 @@ public final class LocksCommand implements Callable<Integer> {
         BatonClient client = baton.client();
         LockInspector inspector = LockInspector.on(client, path);
         List<Held> held = new ArrayList<>();
-        Set<String> refused = new TreeSet<>();
-        for (LockStatus lock : readableLocks(client, path, refused)) {
+        LockSearch search = LockSearch.below(client, path);
+        for (LockStatus lock : search.locks()) {
             long childrenZxid = client.exists(lock.path()).map(Stat::pzxid).orElse(-1L);
             lock.holders().forEach(holder -> held.add(new Held(lock, holder, childrenZxid)));
         }
         if (!release && !held.isEmpty()) {
             baton.printer().print(table(), held);
         }
-        Subtree.requireNone(refused);
+        Subtree.requireNone(search.refused());
         if (held.isEmpty()) {
             baton.printer().print(table(), held);
-            baton.printNote(
-                    client.exists(path).isEmpty()
-                            ? "No locks found: " + path + " does not exist."
-                            : "No client holds a lock at or below " + path + ".");
+            baton.output()
+                    .printNote(
+                            client.exists(path).isEmpty()
+                                    ? "No locks found: " + path + " does not exist."
+                                    : "No client holds a lock at or below " + path + ".");
             return ExitCode.OK;
         }
         return release ? release(inspector, held) : ExitCode.OK;
     }
 
-    /** Returns the locks at and below a path. If an unreadable znode fails the scan, it scans each child separately. */
-    private static List<LockStatus> readableLocks(BatonClient client, String path, Set<String> refused) {
-        try {
-            return LockInspector.on(client, path).locks();
-        } catch (NoAuthException e) {
-            refused.add(Objects.requireNonNullElse(e.path(), path));
-        }
-        try {
-            return client.getChildren(path).names().stream()
-                    .sorted()
-                    .flatMap(name -> readableLocks(client, ZnodePath.child(path, name), refused).stream())
-                    .toList();
-        } catch (NoAuthException | NoNodeException e) {
-            return List.of(); // The refusal is recorded above.
-        }
-    }
-
     private int release(LockInspector inspector, List<Held> held) {
         if (dryRun) {
             baton.printer().print(table(), held);
-            baton.printNote("Would forcibly release " + held.size() + " locks.");
+            baton.output().printNote("Would forcibly release " + held.size() + " locks.");
             return ExitCode.OK;
         }
-        baton.confirm(
-                yes,
-                "Forcibly release " + held.size() + " locks? Their holders may still be running, and only resources"
-                        + " that check the fencing token are protected from them.");
+        baton.confirmation()
+                .require(
+                        yes,
+                        "Forcibly release " + held.size()
+                                + " locks? Their holders may still be running, and only resources"
+                                + " that check the fencing token are protected from them.");
         int count = 0;
         for (Held one : held) {
             count += inspector.forceUnlock(one.holder()) ? 1 : 0;

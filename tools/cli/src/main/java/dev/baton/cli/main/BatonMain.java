@@ -46,7 +46,7 @@ public final class BatonMain {
     /** Runs a command line and returns the exit code. */
     public static int run(Settings settings, PrintWriter out, PrintWriter err, String... args) {
         settings.warnings().forEach(err::println);
-        try (BatonCommand baton = new BatonCommand(settings)) {
+        try (BatonCommand baton = new BatonCommand(settings, out, err)) {
             return new CommandTable(out, err).run(baton, args);
         }
     }

@@ -169,7 +169,7 @@ final class CommandTable implements Commands {
         line.setParameterExceptionHandler((failure, wrong) -> {
             CommandLine command = failure.getCommandLine();
             // After a mistyped option, the message quotes the credentials, and it may end up in a build log.
-            baton.printNote(messageOf(failure).replaceAll("(digest:[^:']*:).*", "$1********'"));
+            baton.output().printNote(messageOf(failure).replaceAll("(digest:[^:']*:).*", "$1********'"));
             UnmatchedArgumentException.printSuggestions(failure, command.getErr());
             command.getErr()
                     .print(command.getHelp().synopsisHeading()
@@ -187,7 +187,7 @@ final class CommandTable implements Commands {
     /** Prints why a command has failed, and returns the exit code. */
     private static int report(BatonCommand baton, Throwable failure) {
         Throwable reason = Failures.reasonOf(failure);
-        baton.printNote(Failures.messageOf(reason));
+        baton.output().printNote(Failures.messageOf(reason));
         return ExitCode.of(reason);
     }
 
@@ -226,7 +226,7 @@ final class CommandTable implements Commands {
         if (command instanceof Callable<?> || last.getSubcommands().isEmpty()) {
             String problem = baton.settingsProblem();
             if (problem != null) {
-                baton.printNote(problem);
+                baton.output().printNote(problem);
                 return ExitCode.USAGE;
             }
             return new CommandLine.RunLast().execute(parsed);
@@ -279,7 +279,7 @@ final class CommandTable implements Commands {
             // Picocli passes only exceptions to the handler.
             return report(baton, e);
         } finally {
-            baton.endProgress();
+            baton.output().endProgress();
         }
     }
 

@@ -28,7 +28,7 @@ public record Leader(MemberState state) {
                 .map(Leader::new)
                 .orElseThrow(() -> new CommandException(
                         ExitCode.NOT_CONNECTED,
-                        "Cannot find a leader through " + baton.servers() + ". See 'baton status'."
+                        "Cannot find a leader through " + baton.access().servers() + ". See 'baton status'."
                                 + members.stream()
                                         .filter(state -> !state.isAnswering())
                                         .map(state -> " " + state.address() + ": " + state.problem() + ".")

@@ -9,6 +9,9 @@ import dev.baton.cli.ensemble.Srvr;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.FourLetterWord;
 import dev.baton.cli.net.Problem;
+import dev.baton.server.admin.contract.Fields;
+import dev.baton.server.admin.contract.LeaderMove;
+import dev.baton.server.admin.contract.MemberReport;
 import dev.baton.server.stats.ServerMode;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -73,21 +76,16 @@ public final class LeaderCommand implements Callable<Integer> {
                                     "Do nothing unless the first server in --connect is the leader. Intended for shutdown scripts.")
                     boolean ifLeader)
             throws InterruptedException {
-        ServerAddress first = ServerAddress.parse(baton.servers()).get(0);
+        ServerAddress first = ServerAddress.parse(baton.access().servers()).get(0);
         if (ifLeader && !leads(first)) {
             baton.printer().print("Nothing to do: " + first + " is not the leader.", Map.of("moved", false));
             return ExitCode.OK;
         }
         AdminClient admin = Leader.find(baton).requireAdmin();
-        baton.progress().begin(HANDING_OVER);
-        Map<String, @Nullable Object> answer = admin.post("move_leader" + (to == null ? "" : "?to=" + to));
-        answer.remove("command");
-        answer.remove("error");
-        baton.printer()
-                .print(
-                        "Member " + answer.get("leader") + " is now the leader. The transfer took "
-                                + answer.get("millis") + " ms.",
-                        answer);
+        baton.output().progress().begin(HANDING_OVER);
+        LeaderMove move = admin.post("move_leader" + (to == null ? "" : "?to=" + to), LeaderMove.class);
+        String text = "Member " + move.leader() + " is now the leader. The transfer took " + move.millis() + " ms.";
+        baton.printer().print(text, Fields.of(move));
         return ExitCode.OK;
     }
 
@@ -96,10 +94,11 @@ public final class LeaderCommand implements Callable<Integer> {
      * members nor fails without a quorum.
      */
     private boolean leads(ServerAddress server) {
-        baton.progress().expect("a response from " + server);
+        baton.output().progress().expect("a response from " + server);
         try {
-            Srvr srvr = Srvr.parse(FourLetterWord.ask(
-                    server, "srvr", baton.tls(), (int) baton.timeout(WAIT).toMillis()));
+            MemberReport srvr =
+                    Srvr.parse(FourLetterWord.ask(server, "srvr", baton.access().tls(), (int)
+                            baton.access().timeout(WAIT).toMillis()));
             return srvr != null && srvr.mode() == ServerMode.LEADER;
         } catch (ConnectException e) {
             return false;

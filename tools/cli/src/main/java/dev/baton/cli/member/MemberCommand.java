@@ -71,7 +71,7 @@ public final class MemberCommand implements Callable<Integer> {
                                 + member.entry().electionPort())
                 .column("ROLE", "role", member -> member.voter() ? "voter" : "observer")
                 .column("CLIENTS", "clients", member -> {
-                    ServerAddress client = member.clientFor(baton.tls() != null);
+                    ServerAddress client = member.clientFor(baton.access().tls() != null);
                     return client == null ? null : client.toString();
                 });
         baton.printer().print(table, members);
@@ -119,9 +119,11 @@ public final class MemberCommand implements Callable<Integer> {
             MembershipOwner.requireReconfig(baton, members.get(0));
         }
         Member started = joining == null ? null : atReachablePort(joining);
-        check(new MemberChange(members, leaving, started), waits ? baton.timeout(WAIT) : Duration.ZERO);
+        check(
+                new MemberChange(members, leaving, started),
+                waits ? baton.access().timeout(WAIT) : Duration.ZERO);
         if (dryRun) {
-            baton.printNote("This change is safe. The members would be:");
+            baton.output().printNote("This change is safe. The members would be:");
             print(new MemberChange(members, leaving, joining).result());
             return ExitCode.OK;
         }
@@ -140,7 +142,7 @@ public final class MemberCommand implements Callable<Integer> {
                             + " and pass it with --auth or BATON_AUTH.");
         }
         if (leaving != null) {
-            baton.printNote("Stop member " + leaving + " now. It is no longer part of the ensemble.");
+            baton.output().printNote("Stop member " + leaving + " now. It is no longer part of the ensemble.");
         }
         return ExitCode.OK;
     }
@@ -153,24 +155,24 @@ public final class MemberCommand implements Callable<Integer> {
         String joined = "the new member to join, for up to " + wait.toSeconds() + " s";
         if (!wait.isZero()) {
             // The first probe may lead to a refusal, or wait for an unresponsive server as long as --timeout allows.
-            baton.progress().begin("Waiting for " + joined);
+            baton.output().progress().begin("Waiting for " + joined);
         }
         while (true) {
             List<MemberState> states = new ArrayList<>(
-                    EnsembleProbe.runBriefly(baton, change.members()).members());
+                    EnsembleProbe.runBriefly(baton.access(), change.members()).members());
             if (address != null) {
-                states.add(EnsembleProbe.ask(baton, address));
+                states.add(EnsembleProbe.ask(baton.access(), address));
             }
             String reason = change.refusal(states);
             if (reason == null) {
-                baton.progress().begin("Waiting for the ensemble to commit the change");
+                baton.output().progress().begin("Waiting for the ensemble to commit the change");
                 return;
             }
             if (!change.isEarly(states) || System.nanoTime() - start >= wait.toNanos()) {
                 throw new CommandException(ExitCode.FAILED, "Refused: " + reason);
             }
             String firstSentence = reason.replaceFirst("\\.( .*)?$", "");
-            baton.progress().waitFor(joined + " (" + firstSentence + ")");
+            baton.output().progress().waitFor(joined + " (" + firstSentence + ")");
             TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
         }
     }
@@ -181,12 +183,12 @@ public final class MemberCommand implements Callable<Integer> {
      */
     private Member atReachablePort(Member joining) {
         ServerAddress client = joining.clientFor(/* tls= */ true);
-        if (client == null || baton.tls() == null) {
+        if (client == null || baton.access().tls() == null) {
             return joining;
         }
         int port = joining.entry().secureClient().isPresent()
                 ? client.port()
-                : ServerAddress.parse(baton.servers()).get(0).port();
+                : ServerAddress.parse(baton.access().servers()).get(0).port();
         return joining.withClient(new ServerAddress(client.host(), port));
     }
 

@@ -14,6 +14,7 @@ import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.Problem;
 import dev.baton.cli.process.ProcessTree;
+import dev.baton.server.admin.contract.LeaderMove;
 import dev.baton.server.health.Condition;
 import java.io.IOException;
 import java.time.Duration;
@@ -119,7 +120,7 @@ public final class RestartCommand implements Callable<Integer> {
         members.sort(Comparator.comparing(MemberState::isLeader).thenComparing(state -> !failing.contains(state)));
         lastList = allowsRefusedReads ? ensemble.namedMembers() : List.of();
         if (dryRun) {
-            members.forEach(member -> baton.printLine(commandOf(member)));
+            members.forEach(member -> baton.output().printLine(commandOf(member)));
             return ExitCode.OK;
         }
         List<MemberState> removed = List.of();
@@ -129,7 +130,9 @@ public final class RestartCommand implements Callable<Integer> {
             double started = startOf(before, millis());
             removed = awaitSync(members);
             if (!removed.contains(member)) {
-                baton.printNote("[" + (members.indexOf(member) + 1) + "/" + members.size() + "] " + commandOf(member));
+                baton.output()
+                        .printNote(
+                                "[" + (members.indexOf(member) + 1) + "/" + members.size() + "] " + commandOf(member));
                 done++;
                 execute(member);
                 removed = awaitRestart(member, started, ports.get(member), ensemble, members);
@@ -160,7 +163,7 @@ public final class RestartCommand implements Callable<Integer> {
         for (MemberState state : members) {
             Member member = state.member();
             if (member != null && member.voter()) {
-                lists.put(member.id(), EnsembleProbe.votersInFileOf(baton, state.address()));
+                lists.put(member.id(), EnsembleProbe.votersInFileOf(baton.access(), state.address()));
             }
         }
         return lists.values().stream()
@@ -174,24 +177,27 @@ public final class RestartCommand implements Callable<Integer> {
         try {
             moveLeader(Leader.of(baton, probe(members)).requireAdmin(), "?to=" + staying);
         } catch (CommandException e) {
-            baton.printNote("The leader still has the old list of members. Run 'baton leader move " + staying
-                    + "' before you stop the removed servers. " + e.getMessage());
+            baton.output()
+                    .printNote("The leader still has the old list of members. Run 'baton leader move " + staying
+                            + "' before you stop the removed servers. " + e.getMessage());
             return List.of();
         }
         return awaitSync(members);
     }
 
     private void moveLeader(AdminClient admin, String query) {
-        baton.progress().begin(LeaderCommand.HANDING_OVER);
-        baton.printNote("Member " + admin.post("move_leader" + query).get("leader") + " is now the leader.");
+        baton.output().progress().begin(LeaderCommand.HANDING_OVER);
+        baton.output()
+                .printNote("Member "
+                        + admin.post("move_leader" + query, LeaderMove.class).leader() + " is now the leader.");
     }
 
     private void execute(MemberState member) throws InterruptedException, IOException {
         Process process =
                 new ProcessBuilder("sh", "-c", commandOf(member)).inheritIO().start();
         // Without a mark, because a daemon that the command has left behind may be the restarted server.
-        Runnable stop = () ->
-                new ProcessTree(List.of(process.toHandle()), /* mark= */ null).stop(() -> false, baton::printNote);
+        Runnable stop = () -> new ProcessTree(List.of(process.toHandle()), /* mark= */ null)
+                .stop(() -> false, baton.output()::printNote);
         Runtime.getRuntime().addShutdownHook(new Thread(stop, "baton-restart-signal"));
         if (!process.waitFor(maxWait.toMillis(), TimeUnit.MILLISECONDS)) {
             stop.run();
@@ -209,8 +215,9 @@ public final class RestartCommand implements Callable<Integer> {
 
     /** Also queries the given members, because a restarted server may no longer list the leader. */
     private EnsembleState probe(List<MemberState> members) throws InterruptedException {
+        baton.output().expectResponse(baton.access());
         return EnsembleProbe.runPatiently(
-                baton, members.stream().map(MemberState::address).toList(), lastList);
+                baton.access(), members.stream().map(MemberState::address).toList(), lastList);
     }
 
     /**
@@ -333,8 +340,9 @@ public final class RestartCommand implements Callable<Integer> {
             try {
                 moveLeader(admin, "");
             } catch (CommandException e) {
-                baton.printNote("Cannot transfer leadership, so restarting the leader will cause an election: "
-                        + e.getMessage());
+                baton.output()
+                        .printNote("Cannot transfer leadership, so restarting the leader will cause an election: "
+                                + e.getMessage());
             }
         }
         return now;
@@ -415,7 +423,7 @@ public final class RestartCommand implements Callable<Integer> {
                     && (now == null || port == null)
                     && atStart.isReachable()
                     && !ensemble.isReachable()) {
-                awaited = baton.servers() + " to accept a client again";
+                awaited = baton.access().servers() + " to accept a client again";
             }
             if (awaited != null) {
                 steady = 0;
@@ -423,14 +431,16 @@ public final class RestartCommand implements Callable<Integer> {
             } else if (++steady < STEADY_PROBES) {
                 TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
             } else {
-                baton.endProgress();
+                baton.output().endProgress();
                 if (!restarted) {
-                    baton.printNote(member.address() + " is serving. Cannot verify that it restarted, because its"
-                            + " admin port is unreachable.");
+                    baton.output()
+                            .printNote(member.address() + " is serving. Cannot verify that it restarted, because its"
+                                    + " admin port is unreachable.");
                 }
                 String reason = now == null ? null : whyUnchecked(port, problem, ensemble);
                 if (reason != null) {
-                    baton.printNote("Not checked: whether " + member.describe() + " accepts clients. " + reason);
+                    baton.output()
+                            .printNote("Not checked: whether " + member.describe() + " accepts clients. " + reason);
                 }
                 return removedFrom(ensemble, members);
             }
@@ -470,13 +480,15 @@ public final class RestartCommand implements Callable<Integer> {
         Map<MemberState, MemberState> own = new HashMap<>();
         for (MemberState state : members) {
             MemberState port = ensemble.clientPortOf(state);
-            MemberState direct = port != null && port.isAnswering() ? port : EnsembleProbe.ask(baton, state.address());
+            MemberState direct =
+                    port != null && port.isAnswering() ? port : EnsembleProbe.ask(baton.access(), state.address());
             if (port == null) {
                 own.put(state, direct);
             } else if (!port.isAnswering() && direct.isAnswering()) {
                 // With clientPortAddress, a member does not listen at localhost, which is the default of --connect.
-                baton.printNote(
-                        port.address() + " does not respond, so this command checks " + state.describe() + " instead.");
+                baton.output()
+                        .printNote(port.address() + " does not respond, so this command checks " + state.describe()
+                                + " instead.");
                 own.put(state, direct);
             } else {
                 ports.put(state, port);
@@ -504,8 +516,9 @@ public final class RestartCommand implements Callable<Integer> {
                 requiresReads = !allowsRefusedReads;
             }
             if (!port.isAnswering()) {
-                baton.printNote(port.address() + " does not respond: " + problem + ". Unless restarting "
-                        + state.describe() + " repairs that, this command stops there. Check --connect.");
+                baton.output()
+                        .printNote(port.address() + " does not respond: " + problem + ". Unless restarting "
+                                + state.describe() + " repairs that, this command stops there. Check --connect.");
             }
         });
         return failing;
@@ -517,10 +530,10 @@ public final class RestartCommand implements Callable<Integer> {
 
     /** Returns why a client cannot connect to an address and read, or null if it can. */
     private @Nullable Problem tryClient(ServerAddress address, EnsembleState ensemble) {
-        MemberState port = EnsembleProbe.ask(baton, address);
+        MemberState port = EnsembleProbe.ask(baton.access(), address);
         return !port.isServing() || refusesSessions(port, ensemble)
                 ? port.problem()
-                : EnsembleProbe.trySession(baton, address);
+                : EnsembleProbe.trySession(baton.access(), address);
     }
 
     /** Returns whether a port refuses sessions by design, or because of a limit that this restart may be raising. */
@@ -534,7 +547,7 @@ public final class RestartCommand implements Callable<Integer> {
             throw stopped(
                     "Gave up waiting for " + awaited + " after " + maxWait.toSeconds() + " s. See 'baton status'.");
         }
-        baton.progress().waitFor(awaited);
+        baton.output().progress().waitFor(awaited);
         TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
     }
 

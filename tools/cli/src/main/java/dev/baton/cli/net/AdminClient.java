@@ -1,13 +1,16 @@
 package dev.baton.cli.net;
 
-import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAccess;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.output.Printer;
 import dev.baton.client.AuthInfo;
 import dev.baton.server.admin.AdminError;
-import dev.baton.server.admin.JsonReader;
+import dev.baton.server.admin.contract.Fields;
+import dev.baton.server.admin.contract.Json;
+import dev.baton.server.admin.contract.MemberSummary;
+import dev.baton.server.admin.contract.Settings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -21,10 +24,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -66,14 +67,15 @@ public record AdminClient(
     }
 
     /**
-     * Returns a client without credentials for one of the {@link BatonCommand#adminUrls}.
+     * Returns a client without credentials for one of the {@link ServerAccess#adminUrls}.
      *
      * @param wait the timeout, unless the operator has set one
      */
-    public static AdminClient of(BatonCommand baton, String url, Duration wait) {
+    public static AdminClient of(ServerAccess access, String url, Duration wait) {
         // Only a URL without {host} is the same for every host.
-        boolean isTyped = baton.adminUrls("").contains(url);
-        return new AdminClient(url, null, baton.tls(), (int) baton.timeout(wait).toMillis(), null, isTyped);
+        boolean isTyped = access.adminUrls("").contains(url);
+        return new AdminClient(
+                url, null, access.tls(), (int) access.timeout(wait).toMillis(), null, isTyped);
     }
 
     /** Returns a copy with an operator's credentials, which it sends if it {@linkplain #maySendCredentials may}. */
@@ -143,30 +145,46 @@ public record AdminClient(
         return send("GET", command);
     }
 
+    /** Sends a read-only command whose answer has a record. */
+    public <R extends Record> R get(String command, Class<R> type) {
+        return read(get(command), type);
+    }
+
     /** Sends a modifying command. */
     public Map<String, @Nullable Object> post(String command) {
         return send("POST", command);
     }
 
+    /** Sends a modifying command whose answer has a record. */
+    public <R extends Record> R post(String command, Class<R> type) {
+        return read(post(command), type);
+    }
+
+    private <R extends Record> R read(Map<String, @Nullable Object> answer, Class<R> type) {
+        try {
+            return Fields.to(type, answer);
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(
+                    ExitCode.VERSION,
+                    "Cannot read the answer of " + url + ": " + e.getMessage()
+                            + ". Check --admin, and use a version of this tool that is no older than the server.");
+        }
+    }
+
     /** Returns the value of each option of a Baton server. */
     public Map<String, String> settings() {
         Map<String, String> values = new HashMap<>();
-        objects(get("settings"), "settings")
-                .forEach(item -> values.put(String.valueOf(item.get("name")), String.valueOf(item.get("value"))));
+        get("settings", Settings.class).settings().forEach(setting -> values.put(setting.name(), setting.value()));
         return values;
-    }
-
-    /** Returns the objects in an array of a response; none if it has no such array. */
-    public static Stream<Map<?, ?>> objects(Map<?, ?> response, String name) {
-        return response.get(name) instanceof List<?> items ? items.stream().map(item -> (Map<?, ?>) item) : Stream.of();
     }
 
     /** Returns the server's time, with a precision of one second, or null if the response does not include it. */
     public @Nullable Instant clock() {
         try {
             // The Date header of a relayed response would show the clock of the wrong member.
-            if (member != null && get("member_summary").get("time_millis") instanceof Number millis) {
-                return Instant.ofEpochMilli(millis.longValue());
+            if (member != null) {
+                return Instant.ofEpochMilli(
+                        get("member_summary", MemberSummary.class).timeMillis());
             }
         } catch (CommandException e) {
             if (e.exitCode() != ExitCode.VERSION) {
@@ -230,7 +248,7 @@ public record AdminClient(
             InputStream body = succeeded ? http.getInputStream() : http.getErrorStream();
             Map<String, @Nullable Object> answer;
             try (InputStream in = body == null ? InputStream.nullInputStream() : body) {
-                answer = JsonReader.readObject(in);
+                answer = Json.readObject(in);
             } catch (IOException e) {
                 if (succeeded) {
                     throw e;

@@ -1,8 +1,8 @@
 package dev.baton.cli.net;
 
-import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAccess;
 import dev.baton.cli.ServerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -45,11 +45,11 @@ public final class FourLetterWord {
      *
      * @throws CommandException if the server cannot be reached or refuses the word
      */
-    public static String require(BatonCommand baton, ServerAddress server, String word) {
+    public static String require(ServerAccess access, ServerAddress server, String word) {
         String problem;
         try {
             String answer =
-                    ask(server, word, baton.tls(), (int) baton.timeout(WAIT).toMillis());
+                    ask(server, word, access.tls(), (int) access.timeout(WAIT).toMillis());
             if (!answer.isEmpty() && !isRefused(answer)) {
                 return answer;
             }

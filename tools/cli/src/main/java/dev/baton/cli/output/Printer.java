@@ -1,19 +1,18 @@
 package dev.baton.cli.output;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
 import dev.baton.cli.config.Terminal;
+import dev.baton.server.admin.contract.Json;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -175,7 +174,7 @@ public final class Printer {
             if (list == null) {
                 print(text, object);
             } else {
-                write(list, object);
+                Json.write(list, object, Json.Decimals.PLAIN);
                 list.flush();
                 printPending();
             }
@@ -202,7 +201,7 @@ public final class Printer {
     private String encode(Object value) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = generator(text)) {
-            write(json, value);
+            Json.write(json, value, Json.Decimals.PLAIN);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -218,7 +217,7 @@ public final class Printer {
                     .build()
                     .createGenerator(text);
         }
-        JsonGenerator json = new JsonFactory().createGenerator(text);
+        JsonGenerator json = Json.FACTORY.createGenerator(text);
         return format == OutputFormat.JSON ? json.setPrettyPrinter(new DefaultPrettyPrinter()) : json;
     }
 
@@ -230,42 +229,6 @@ public final class Printer {
         @Override
         public boolean needToQuoteName(String name) {
             return !NAME.matcher(name).matches() || isReservedKeyword(name.toLowerCase(Locale.ROOT));
-        }
-    }
-
-    private static void write(JsonGenerator json, @Nullable Object value) throws IOException {
-        if (value == null) {
-            json.writeNull();
-        } else if (value instanceof Map<?, ?> map) {
-            json.writeStartObject();
-            for (Map.Entry<?, ?> entry : map.entrySet()) {
-                json.writeFieldName(String.valueOf(entry.getKey()));
-                write(json, entry.getValue());
-            }
-            json.writeEndObject();
-        } else if (value instanceof Iterable<?> list) {
-            json.writeStartArray();
-            for (Object item : list) {
-                write(json, item);
-            }
-            json.writeEndArray();
-        } else if (value instanceof Boolean bool) {
-            json.writeBoolean(bool);
-        } else if (value instanceof Double || value instanceof Float) {
-            double number = ((Number) value).doubleValue();
-            // Print whole numbers as integers, since a shell does not parse 6.7E10 as a number.
-            if (number == (long) number) {
-                json.writeNumber((long) number);
-            } else if (Double.isFinite(number)) {
-                // YAML 1.1 reads 1.5E7 as a string.
-                json.writeNumber(BigDecimal.valueOf(number).toPlainString());
-            } else {
-                json.writeString(value.toString());
-            }
-        } else if (value instanceof Number number) {
-            json.writeNumber(number.longValue());
-        } else {
-            json.writeString(value.toString());
         }
     }
 

@@ -113,7 +113,7 @@ public final class QueuesCommand implements Callable<Integer> {
             int count = queue.retryNow();
             printer.print("Ended the backoff of " + count + " items.", Map.of("count", count));
             if (queue.status().paused()) {
-                baton.printNote("The queue is paused, so they wait for --resume.");
+                baton.output().printNote("The queue is paused, so they wait for --resume.");
             }
         } else {
             boolean changed = pause ? queue.pause() : queue.resume();
@@ -126,7 +126,9 @@ public final class QueuesCommand implements Callable<Integer> {
 
     private void noteIfEmpty(List<?> items, String kind) {
         if (items.isEmpty()) {
-            baton.printNote("The queue " + path + " has no " + kind + (filter.isGiven() ? " for this filter." : "."));
+            baton.output()
+                    .printNote(
+                            "The queue " + path + " has no " + kind + (filter.isGiven() ? " for this filter." : "."));
         }
     }
 
@@ -136,15 +138,16 @@ public final class QueuesCommand implements Callable<Integer> {
             baton.printer().print(Queues.table(), rows);
         }
         if (rows.stream().anyMatch(row -> row.failingSince().isPresent())) {
-            baton.printNote("Some items are failing. 'baton queues --retrying QUEUE' shows their errors.");
+            baton.output().printNote("Some items are failing. 'baton queues --retrying QUEUE' shows their errors.");
         }
-        queues.damaged().forEach(queue -> baton.printNote("Cannot parse the znodes of the queue " + queue + "."));
+        queues.damaged()
+                .forEach(queue -> baton.output().printNote("Cannot parse the znodes of the queue " + queue + "."));
         Subtree.requireNone(queues.refused());
         if (!queues.damaged().isEmpty()) {
             return ExitCode.FAILED;
         }
         if (rows.isEmpty()) {
-            baton.printNote("There is no queue at or below " + path + ".");
+            baton.output().printNote("There is no queue at or below " + path + ".");
         }
         return ExitCode.OK;
     }
@@ -178,7 +181,8 @@ public final class QueuesCommand implements Callable<Integer> {
 
     private void confirm(int count) {
         if (count > 0) {
-            baton.confirm(yes, (purge ? "Delete " : "Requeue ") + count + " dead letters of " + path + "?");
+            baton.confirmation()
+                    .require(yes, (purge ? "Delete " : "Requeue ") + count + " dead letters of " + path + "?");
         }
     }
 

@@ -8,6 +8,7 @@ import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.member.Leader;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.server.admin.contract.SessionExpiry;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -47,7 +48,7 @@ public final class KickCommand implements Callable<Integer> {
         if (target.startsWith("0x") && !dryRun) {
             return expire(leader, ensemble, List.of(target));
         }
-        SessionInfo.Listing listing = SessionInfo.list(baton, ensemble);
+        SessionInfo.Listing listing = SessionInfo.list(baton.access(), ensemble);
         // Report missing members first, so that the operator sees them before confirming.
         int exitCode = listing.report(baton);
         List<SessionInfo> sessions = listing.sessions().stream()
@@ -62,10 +63,10 @@ public final class KickCommand implements Callable<Integer> {
         }
         if (dryRun) {
             baton.printer().print(SessionsCommand.table(), sessions);
-            baton.printNote("Would expire " + sessions.size() + " sessions.");
+            baton.output().printNote("Would expire " + sessions.size() + " sessions.");
             return exitCode;
         }
-        baton.confirm(yes, "Expire " + sessions.size() + " sessions matching " + target + "?");
+        baton.confirmation().require(yes, "Expire " + sessions.size() + " sessions matching " + target + "?");
         int result = expire(
                 leader,
                 ensemble,
@@ -80,13 +81,13 @@ public final class KickCommand implements Callable<Integer> {
         }
         baton.printer().print("Expired " + count + " of " + ids.size() + " sessions.", Map.of("count", count));
         if (count < ids.size()) {
-            baton.printNote("The remaining sessions no longer exist.");
+            baton.output().printNote("The remaining sessions no longer exist.");
         }
         return count == ids.size() ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private static boolean expire(AdminClient admin, String id) {
-        return Boolean.TRUE.equals(admin.post("expire_session?id=" + id).get("expired"));
+        return admin.post("expire_session?id=" + id, SessionExpiry.class).expired();
     }
 
     /**

@@ -3,12 +3,14 @@ package dev.baton.cli.session;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAccess;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Ephemerals;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.FourLetterWord;
+import dev.baton.server.admin.contract.TextFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +30,8 @@ public record SessionInfo(long id, String client, String member, long timeout, l
     private static final Pattern CONNECTION =
             Pattern.compile("/(\\S+?)\\[\\d+]\\(.*?sid=0x([0-9a-f]+),.*?to=(\\d+),.*?maxlat=(\\d+)");
 
-    String hexId() {
-        return "0x" + Long.toHexString(id);
+    public String hexId() {
+        return TextFormat.hex(id);
     }
 
     /** Returns the address of the client without its port. */
@@ -46,7 +48,7 @@ public record SessionInfo(long id, String client, String member, long timeout, l
     public record Listing(List<SessionInfo> sessions, List<String> missing) {
         /** Prints the missing members, and returns the exit code for a command that has otherwise succeeded. */
         int report(BatonCommand baton) {
-            missing.forEach(baton::printNote);
+            missing.forEach(baton.output()::printNote);
             return missing.isEmpty() ? ExitCode.OK : ExitCode.VOTER_MISSING;
         }
     }
@@ -57,7 +59,7 @@ public record SessionInfo(long id, String client, String member, long timeout, l
      *
      * @throws CommandException if no member reports its sessions
      */
-    public static Listing list(BatonCommand baton, EnsembleState ensemble) {
+    public static Listing list(ServerAccess access, EnsembleState ensemble) {
         List<SessionInfo> sessions = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         List<Long> unseen = ensemble.unlocated();
@@ -75,7 +77,7 @@ public record SessionInfo(long id, String client, String member, long timeout, l
                 continue;
             }
             try {
-                add(baton, state, sessions);
+                add(access, state, sessions);
                 answers++;
                 unnamedAnswers += member == null ? 1 : 0;
             } catch (CommandException e) {
@@ -94,7 +96,7 @@ public record SessionInfo(long id, String client, String member, long timeout, l
         return new Listing(sessions, missing);
     }
 
-    private static void add(BatonCommand baton, MemberState state, List<SessionInfo> out) {
+    private static void add(ServerAccess access, MemberState state, List<SessionInfo> out) {
         AdminClient admin = state.admin();
         if (admin != null) {
             addFromAdminHttp(admin, state.name(), out);
@@ -102,14 +104,14 @@ public record SessionInfo(long id, String client, String member, long timeout, l
             throw new CommandException(ExitCode.NOT_CONNECTED, "The server is unreachable: " + state.problem() + ".");
         } else if (state.role() != null) {
             // A member that has no role has no clients either, and would refuse to list them.
-            addFromFourLetterWords(baton, state, state.name(), out);
+            addFromFourLetterWords(access, state, state.name(), out);
         }
     }
 
     private static void addFromFourLetterWords(
-            BatonCommand baton, MemberState state, String member, List<SessionInfo> out) {
-        String connections = FourLetterWord.require(baton, state.address(), "cons");
-        Map<Long, List<String>> ephemerals = Ephemerals.of(baton, state);
+            ServerAccess access, MemberState state, String member, List<SessionInfo> out) {
+        String connections = FourLetterWord.require(access, state.address(), "cons");
+        Map<Long, List<String>> ephemerals = Ephemerals.of(access, state);
         Matcher matcher = CONNECTION.matcher(connections);
         while (matcher.find()) {
             long id = Long.parseUnsignedLong(matcher.group(2), 16);
@@ -127,9 +129,10 @@ public record SessionInfo(long id, String client, String member, long timeout, l
         Map<Long, List<String>> ephemerals = Ephemerals.of(admin);
         Map<String, @Nullable Object> connections = admin.get("connections");
         for (String kind : List.of("connections", "secure_connections")) {
-            for (Map<?, ?> connection : AdminClient.objects(connections, kind).toList()) {
-                long id = number(connection, "session_id");
-                if (id != 0) {
+            for (Object item : connections.get(kind) instanceof List<?> items ? items : List.of()) {
+                if (item instanceof Map<?, ?> connection
+                        && connection.get("session_id") instanceof Long id
+                        && id != 0) {
                     out.add(new SessionInfo(
                             id,
                             String.valueOf(connection.get("remote_socket_address")),

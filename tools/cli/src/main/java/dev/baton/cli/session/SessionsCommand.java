@@ -51,7 +51,7 @@ public final class SessionsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        SessionInfo.Listing listing = SessionInfo.list(baton, EnsembleProbe.require(baton));
+        SessionInfo.Listing listing = SessionInfo.list(baton.access(), EnsembleProbe.require(baton));
         List<SessionInfo> sessions = listing.sessions();
         if (by == Group.SESSION) {
             baton.printer().print(table(), sessions);

@@ -35,7 +35,7 @@ final class ProfileSelection {
         this.path = path;
         this.file = file;
         this.otherArguments = otherArguments;
-        this.content = new SettingsFile(file, baton::printNote);
+        this.content = new SettingsFile(file, baton.output()::printNote);
         int comma = path.lastIndexOf(',');
         this.commonPath =
                 comma > 0 && content.profiles().contains(path.substring(comma + 1)) ? path.substring(0, comma) : path;
@@ -59,13 +59,15 @@ final class ProfileSelection {
             throw refusal("it has sections for profiles, and each profile needs its own path. " + profileAdvice());
         }
         if (profile != null && !path.endsWith(profile)) {
-            baton.printNote("Applications that import " + path + " get these values whether or not the profile "
-                    + profile + " is active.");
+            baton.output()
+                    .printNote("Applications that import " + path + " get these values whether or not the profile "
+                            + profile + " is active.");
         }
         Map<String, String> values = content.valuesOf(profile);
         content.localKeys().stream()
                 .filter(values::containsKey)
-                .forEach(key -> baton.printNote(Printer.oneLine(key) + " works only in an application's local files."));
+                .forEach(key -> baton.output()
+                        .printNote(Printer.oneLine(key) + " works only in an application's local files."));
         return values;
     }
 

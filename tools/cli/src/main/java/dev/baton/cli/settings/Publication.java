@@ -86,9 +86,9 @@ final class Publication {
      * saying why, if their answers cannot be read.
      */
     private Optional<Acknowledgments> await(long number) throws InterruptedException {
-        Duration timeout = baton.timeout(WAIT);
+        Duration timeout = baton.access().timeout(WAIT);
         long begun = System.nanoTime();
-        baton.progress().begin("Waiting for the instances to accept version " + number);
+        baton.output().progress().begin("Waiting for the instances to accept version " + number);
         try {
             while (true) {
                 Acknowledgments answers = store.awaitApplied(number, 1, POLL_INTERVAL);
@@ -103,9 +103,9 @@ final class Publication {
                 }
             }
         } catch (ConfigRefusedException superseded) {
-            baton.printNote("Another version became active before all instances had answered.");
+            baton.output().printNote("Another version became active before all instances had answered.");
         } catch (BatonException e) {
-            baton.printNote("Cannot tell whether the instances have accepted the version: " + e.getMessage());
+            baton.output().printNote("Cannot tell whether the instances have accepted the version: " + e.getMessage());
         }
         return Optional.empty();
     }

@@ -210,7 +210,7 @@ public final class SettingsCommand {
             try {
                 versions.add(store.version(number));
             } catch (NoAuthException | ConfigRefusedException e) {
-                baton.printNote("Cannot read version " + number + ": " + e.getMessage());
+                baton.output().printNote("Cannot read version " + number + ": " + e.getMessage());
                 exitCode = ExitCode.of(e);
             }
         }
@@ -233,7 +233,8 @@ public final class SettingsCommand {
         baton.printer().print(table, versions);
         refusals.ifPresent(reasons -> printRefusals(active, reasons));
         if (numbers.size() > last) {
-            baton.printNote("Showing " + last + " of " + numbers.size() + " versions. Use --last to show more.");
+            baton.output()
+                    .printNote("Showing " + last + " of " + numbers.size() + " versions. Use --last to show more.");
         }
         return exitCode;
     }
@@ -290,13 +291,13 @@ public final class SettingsCommand {
         } catch (ConfigRefusedException notActive) {
             return Optional.empty();
         } catch (NoAuthException e) {
-            baton.printNote("Cannot tell whether instances refuse version " + number + ": " + e.getMessage());
+            baton.output().printNote("Cannot tell whether instances refuse version " + number + ": " + e.getMessage());
             return Optional.empty();
         }
     }
 
     private void printRefusals(long number, String reasons) {
-        baton.printNote("Version " + number + " is refused by " + reasons);
+        baton.output().printNote("Version " + number + " is refused by " + reasons);
     }
 
     private static CommandException nothingPublished(String path) {

@@ -52,15 +52,16 @@ public final class CompletionCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        baton.printLine(
-                switch (shell) {
-                    case "bash" -> BASH;
-                    case "zsh" -> ZSH;
-                    case "fish" -> FISH;
-                    default ->
-                        throw new CommandException(
-                                ExitCode.USAGE, "Unknown shell '" + shell + "': expected bash, zsh or fish.");
-                });
+        baton.output()
+                .printLine(
+                        switch (shell) {
+                            case "bash" -> BASH;
+                            case "zsh" -> ZSH;
+                            case "fish" -> FISH;
+                            default ->
+                                throw new CommandException(
+                                        ExitCode.USAGE, "Unknown shell '" + shell + "': expected bash, zsh or fish.");
+                        });
         return ExitCode.OK;
     }
 
@@ -80,7 +81,7 @@ public final class CompletionCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            new Completions(baton, commands).of(words, false).forEach(baton::printLine);
+            new Completions(baton, commands).of(words, false).forEach(baton.output()::printLine);
             return ExitCode.OK;
         }
     }

@@ -70,7 +70,7 @@ public final class Completions {
             return List.of();
         } finally {
             // The progress line would overwrite what the operator types next.
-            baton.endProgress();
+            baton.output().endProgress();
         }
     }
 }

@@ -54,13 +54,13 @@ public final class ShellCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         ShellLines lines = new ShellLines(baton, commands);
         if (System.console() == null) {
-            baton.connect(baton.servers());
+            baton.connect(baton.access().servers());
             return runInput(lines);
         }
         try {
-            baton.connect(baton.servers());
+            baton.connect(baton.access().servers());
         } catch (CommandException e) {
-            baton.printNote(e.getMessage() + " The shell keeps trying to connect.");
+            baton.output().printNote(e.getMessage() + " The shell keeps trying to connect.");
         }
         return runTerminal(lines);
     }
@@ -89,7 +89,7 @@ public final class ShellCommand implements Callable<Integer> {
                     (from, line, candidates) -> completions
                             .of(List.copyOf(line.words().subList(0, line.wordIndex() + 1)), true)
                             .forEach(word -> candidates.add(candidate(word))));
-            baton.setEventPrinter(reader::printAbove);
+            baton.watcher().setPrinter(reader::printAbove);
             while (!lines.isEnded()) {
                 try {
                     lines.run(reader.readLine(prompt(lines.count())));
@@ -132,6 +132,7 @@ public final class ShellCommand implements Callable<Integer> {
 
     private String prompt(int number) {
         BatonClient client = baton.openClient();
-        return "[zk: " + baton.servers() + "(" + (client == null ? "CLOSED" : client.state()) + ") " + number + "] ";
+        return "[zk: " + baton.access().servers() + "(" + (client == null ? "CLOSED" : client.state()) + ") " + number
+                + "] ";
     }
 }

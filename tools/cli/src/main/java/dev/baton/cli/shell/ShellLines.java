@@ -57,7 +57,7 @@ final class ShellLines {
             }
             case "history" -> {
                 for (int i = Math.max(0, history.size() - SHOWN - 1); i < history.size(); i++) {
-                    baton.printLine(i + " - " + history.get(i));
+                    baton.output().printLine(i + " - " + history.get(i));
                 }
             }
             case "redo" -> {
@@ -65,14 +65,14 @@ final class ShellLines {
             }
             case "printwatches" -> {
                 if (argument.isEmpty()) {
-                    baton.printLine("printwatches is " + (printsWatches ? "on" : "off"));
+                    baton.output().printLine("printwatches is " + (printsWatches ? "on" : "off"));
                 } else {
                     printsWatches = argument.equals("on");
-                    baton.setPrintsEvents(printsWatches);
+                    baton.watcher().setEnabled(printsWatches);
                 }
             }
             case "connect" -> {
-                return connect(argument.isEmpty() ? baton.servers() : argument);
+                return connect(argument.isEmpty() ? baton.access().servers() : argument);
             }
             case "close" -> baton.close();
             case "help" -> {
@@ -80,9 +80,10 @@ final class ShellLines {
                     return runCommand(argument, "--help");
                 }
                 runCommand("--help");
-                baton.printLine(
-                        "\nOnly in this shell: close, connect SERVERS, help COMMAND, history, printwatches on|off,"
-                                + " quit, redo NUMBER");
+                baton.output()
+                        .printLine(
+                                "\nOnly in this shell: close, connect SERVERS, help COMMAND, history, printwatches on|off,"
+                                        + " quit, redo NUMBER");
             }
             default -> {
                 return runCommand(words.toArray(String[]::new));
@@ -102,7 +103,7 @@ final class ShellLines {
             baton.connect(servers);
             return ExitCode.OK;
         } catch (BatonException | CommandException | IllegalArgumentException e) {
-            baton.printNote(String.valueOf(e.getMessage()));
+            baton.output().printNote(String.valueOf(e.getMessage()));
             return ExitCode.NOT_CONNECTED;
         }
     }
@@ -111,7 +112,7 @@ final class ShellLines {
         int index = number.matches("\\d{1,9}") ? Integer.parseInt(number) : -1;
         if (index < 0 || index >= history.size() - 1) {
             // Same wording as zkCli.
-            baton.printNote("Command index out of range");
+            baton.output().printNote("Command index out of range");
             return ExitCode.USAGE;
         }
         String line = history.get(index);

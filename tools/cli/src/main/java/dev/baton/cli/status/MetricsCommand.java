@@ -69,7 +69,7 @@ public final class MetricsCommand implements Callable<Integer> {
                 .column("MEMBER", "member", Row::member)
                 .column("VALUE", "value", Row::value, Row::text);
         baton.printer().print(table, rows);
-        missing.forEach(server -> baton.printNote("Incomplete: the metrics of " + server + " are missing."));
+        missing.forEach(server -> baton.output().printNote("Incomplete: the metrics of " + server + " are missing."));
         if (rows.isEmpty()) {
             throw new CommandException(ExitCode.FAILED, "No metric matches " + String.join(" or ", filters) + ".");
         }

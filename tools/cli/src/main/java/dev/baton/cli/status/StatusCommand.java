@@ -8,6 +8,7 @@ import dev.baton.cli.ensemble.Diagnosis;
 import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Health;
+import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.output.Color;
 import dev.baton.cli.output.OutputFormat;
@@ -61,7 +62,7 @@ public final class StatusCommand implements Callable<Integer> {
         if (watchInterval != null && watchInterval.toMillis() == 0) {
             throw new CommandException(ExitCode.USAGE, "Option --watch must be at least 1ms.");
         }
-        EnsembleState ensemble = EnsembleProbe.runBriefly(baton, List.of());
+        EnsembleState ensemble = probe(List.of());
         if (watchInterval == null) {
             return print(baton.printer(), ensemble);
         }
@@ -69,15 +70,21 @@ public final class StatusCommand implements Callable<Integer> {
             Printer printer = baton.printer();
             if (printer.format() == OutputFormat.TABLE) {
                 printer.clearScreen();
-                baton.printLine(Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+                baton.output()
+                        .printLine(Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
             }
             print(printer, ensemble);
             printer.checkWritten();
             TimeUnit.MILLISECONDS.sleep(watchInterval.toMillis());
             // Pass the previous member list, so that the probe still finds the members after the given server has
             // stopped.
-            ensemble = EnsembleProbe.runBriefly(baton, ensemble.namedMembers());
+            ensemble = probe(ensemble.namedMembers());
         }
+    }
+
+    private EnsembleState probe(List<Member> lastList) throws InterruptedException {
+        baton.output().expectResponse(baton.access());
+        return EnsembleProbe.runBriefly(baton.access(), lastList);
     }
 
     /** Prints the ensemble's state, and returns the exit code. */
@@ -109,7 +116,7 @@ public final class StatusCommand implements Callable<Integer> {
                 .field("zxid", state -> state.zxid() < 0 ? null : "0x" + Long.toHexString(state.zxid()))
                 .field("problem", state -> problemOf(state, ensemble))
                 .field("waiting", MemberState::waiting);
-        ensemble.notes().forEach(baton::printNote);
+        ensemble.notes().forEach(baton.output()::printNote);
         printer.print(table, members);
         Health health = Health.of(ensemble);
         if (printer.format() == OutputFormat.TABLE) {
@@ -135,7 +142,7 @@ public final class StatusCommand implements Callable<Integer> {
      * warnings and errors are explained by the lines that follow, about individual members and conditions.
      */
     private void printVerdict(Printer printer, Verdict verdict) {
-        baton.printLine("");
+        baton.output().printLine("");
         for (Verdict.Finding finding : verdict.findings()) {
             boolean isProblem = finding.level() == Verdict.Level.WARNING || finding.level() == Verdict.Level.ERROR;
             if (!isProblem && !finding.detail().isEmpty()) {

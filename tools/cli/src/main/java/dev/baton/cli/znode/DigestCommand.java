@@ -74,7 +74,7 @@ public final class DigestCommand implements Callable<Integer> {
             String line =
                     Objects.requireNonNullElse(ConfigText.reader(System.in).readLine(), "");
             ConfigText.requireDecoded(line, "standard input", 1);
-            ConfigText.warnOfSpaces(line, "The password on standard input", baton::printNote);
+            ConfigText.warnOfSpaces(line, "The password on standard input", baton.output()::printNote);
             return line;
         }
         char[] password = console.readPassword("Password for %s: ", user);

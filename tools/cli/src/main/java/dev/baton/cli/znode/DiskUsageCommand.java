@@ -57,7 +57,7 @@ public final class DiskUsageCommand extends ZnodeCommand {
         // The rows of the subtrees that contain the current znode, indexed by depth.
         List<Usage> above = new ArrayList<>();
         Subtree subtree = new Subtree(client, path, false);
-        subtree.show(baton.progress(), "Counting");
+        subtree.show(baton.output().progress(), "Counting");
         subtree.walk(Subtree.ALL_LEVELS, (node, depth) -> {
             if (depth <= depthMax) {
                 above.subList(depth, above.size()).clear();

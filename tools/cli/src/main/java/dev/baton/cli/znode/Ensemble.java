@@ -51,7 +51,7 @@ public final class Ensemble {
         @Override
         void run(BatonClient client) {
             NodeData node = client.getConfig(watch ? baton.watcher() : null);
-            String text = clients ? addresses(node.text(), baton.tls() != null) : node.text();
+            String text = clients ? addresses(node.text(), baton.access().tls() != null) : node.text();
             if (stat) {
                 print(text, "config", text, node.stat());
             } else {

@@ -37,10 +37,10 @@ public final class ExportCommand extends ZnodeCommand {
     void run(BatonClient client) throws InterruptedException, IOException {
         Subtree.requireZnode(client, path);
         ExportFile.Writer file =
-                new ExportFile.Writer(baton, !noAcl, !baton.chroot().isEmpty());
+                new ExportFile.Writer(baton, !noAcl, !baton.access().chroot().isEmpty());
         Subtree subtree = new Subtree(client, path, true);
         if (!baton.printer().isTerminal()) {
-            subtree.show(baton.progress(), "Exporting");
+            subtree.show(baton.output().progress(), "Exporting");
         }
         subtree.walk(Subtree.ALL_LEVELS, (node, depth) -> {
             if (!noAcl && node.owner() == 0 && node.acl().stream().anyMatch(ExportCommand::isMasked)) {

@@ -7,7 +7,7 @@ import dev.baton.cli.output.OutputFormat;
 import dev.baton.cli.output.Printer;
 import dev.baton.data.Acl;
 import dev.baton.data.Stat;
-import dev.baton.server.admin.JsonReader;
+import dev.baton.server.admin.contract.Json;
 import dev.baton.server.backup.ZnodeState;
 import dev.baton.server.file.ConfigText;
 import dev.baton.server.storage.StorageException;
@@ -68,7 +68,7 @@ public final class ExportFile {
          */
         public Writer(BatonCommand baton, boolean withAcl, boolean hasChroot) {
             this.baton = baton;
-            this.printer = baton.printer(OutputFormat.NDJSON);
+            this.printer = baton.output().printer(OutputFormat.NDJSON);
             this.withAcl = withAcl;
             this.hasChroot = hasChroot;
         }
@@ -114,8 +114,9 @@ public final class ExportFile {
                 marker.put(SAMPLE, SAMPLE_LETTER);
             }
             print(marker);
-            baton.printNote("Exported " + exported + " znodes"
-                    + (ephemerals == 0 ? "." : ", and skipped " + ephemerals + " ephemeral ones."));
+            baton.output()
+                    .printNote("Exported " + exported + " znodes"
+                            + (ephemerals == 0 ? "." : ", and skipped " + ephemerals + " ephemeral ones."));
         }
 
         private void print(Map<String, @Nullable Object> object) throws IOException {
@@ -165,7 +166,7 @@ public final class ExportFile {
                 }
                 ConfigText.requireDecoded(line, name, number);
                 Map<String, @Nullable Object> object =
-                        JsonReader.readObject(new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8)));
+                        Json.readObject(new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8)));
                 checkFormat(member(object, FORMAT, Long.class));
                 if (!object.containsKey(COMPLETE)) {
                     return znodeOf(object);

@@ -2,6 +2,7 @@ package dev.baton.cli.znode;
 
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
+import dev.baton.cli.Confirmation;
 import dev.baton.cli.ExitCode;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
@@ -72,7 +73,7 @@ public final class ImportCommand extends ZnodeCommand {
     @Option(names = "--dry-run", description = "Validate the file and count the changes without making them.")
     private boolean dryRun;
 
-    @Option(names = "--yes", description = BatonCommand.YES_IF_LARGE_HELP)
+    @Option(names = "--yes", description = Confirmation.YES_IF_LARGE_HELP)
     private boolean yes;
 
     @Mixin
@@ -111,7 +112,7 @@ public final class ImportCommand extends ZnodeCommand {
             return;
         }
         // A pipe can be read only once, so copy it to a file that only this user can read.
-        baton.progress().begin("Waiting for the end of the input");
+        baton.output().progress().begin("Waiting for the end of the input");
         Path copy = Files.createTempFile("baton-import", ".ndjson");
         try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
             try (OutputStream out = Files.newOutputStream(copy)) {
@@ -125,20 +126,22 @@ public final class ImportCommand extends ZnodeCommand {
 
     private void importFile(BatonClient client, Path export) throws InterruptedException, IOException {
         long total = 0;
-        if (baton.progress().isOnTerminal()) {
+        if (baton.output().progress().isOnTerminal()) {
             try (InputStream in = Files.newInputStream(export)) {
                 total = ConfigText.reader(in).lines().count();
             }
         }
         Counts counts = pass(client, export, total, false);
         if (!dryRun) {
-            baton.confirmIfLarge(yes, counts.changed, "Overwrite " + counts.changed + " existing znodes?");
+            baton.confirmation()
+                    .requireIfLarge(yes, counts.changed, "Overwrite " + counts.changed + " existing znodes?");
             try {
                 counts = pass(client, export, total, true);
                 sequences.finish(client);
             } catch (BatonException | CommandException e) {
-                baton.printNote(
-                        "Stopped. Some znodes may already be imported. " + BulkWriter.remedyFor(e) + RERUN_ADVICE);
+                baton.output()
+                        .printNote("Stopped. Some znodes may already be imported. " + BulkWriter.remedyFor(e)
+                                + RERUN_ADVICE);
                 throw e;
             }
         }
@@ -160,7 +163,7 @@ public final class ImportCommand extends ZnodeCommand {
     private Counts pass(BatonClient client, Path export, long total, boolean writes)
             throws InterruptedException, IOException {
         Counts counts = new Counts();
-        baton.progress().begin(writes ? "Importing" : "Checking", total, counts.read::get);
+        baton.output().progress().begin(writes ? "Importing" : "Checking", total, counts.read::get);
         String name = file.equals("-") ? "The export on standard input" : "Export " + file;
         try (ExportFile.Reader reader = new ExportFile.Reader(export, name, target)) {
             boolean isNew = false;

@@ -128,7 +128,7 @@ public final class Quotas {
 
         @Override
         void run(BatonClient client) {
-            baton.refuseChroot(path);
+            baton.access().refuseChroot(path);
             if (client.exists(path).isEmpty()) {
                 throw new CommandException(ExitCode.NO_ZNODE, path + " does not exist.");
             }
@@ -152,10 +152,11 @@ public final class Quotas {
 
         private void warn(long used, String unit, long soft, long hard) {
             if (hard >= 0 && used > hard) {
-                baton.printNote(path + " already has " + used + " " + unit
-                        + ", more than the hard limit. The server will reject writes that add more.");
+                baton.output()
+                        .printNote(path + " already has " + used + " " + unit
+                                + ", more than the hard limit. The server will reject writes that add more.");
             } else if (soft >= 0 && used > soft) {
-                baton.printNote(path + " already has " + used + " " + unit + ", more than the limit.");
+                baton.output().printNote(path + " already has " + used + " " + unit + ", more than the limit.");
             }
         }
 
@@ -208,8 +209,8 @@ public final class Quotas {
 
         @Override
         void run(BatonClient client) {
-            baton.refuseChroot(path);
-            baton.printNote("absolute path is " + ROOT + path + LIMITS);
+            baton.access().refuseChroot(path);
+            baton.output().printNote("absolute path is " + ROOT + path + LIMITS);
             Limits limits = read(client, path);
             Limits used = Limits.parse(client.getData(ROOT + path + STATS).text());
             Map<String, Object> object = new LinkedHashMap<>();
@@ -250,7 +251,7 @@ public final class Quotas {
 
         @Override
         void run(BatonClient client) {
-            baton.refuseChroot(path);
+            baton.access().refuseChroot(path);
             if (client.exists(ROOT + path + LIMITS).isEmpty()) {
                 throw new CommandException(ExitCode.NO_ZNODE, "Quota does not exist for " + path);
             }

@@ -2,6 +2,7 @@ package dev.baton.cli.znode;
 
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
+import dev.baton.cli.Confirmation;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.Interval;
 import dev.baton.cli.output.OutputFormat;
@@ -89,7 +90,7 @@ public final class Writes {
             String created = client.create(path, bytes, options).path();
             if (baton.printer().format() == OutputFormat.TABLE) {
                 // ZooKeeper's shell prints this to standard error too.
-                baton.printNote("Created " + created);
+                baton.output().printNote("Created " + created);
             } else {
                 print("", "path", created);
             }
@@ -197,7 +198,7 @@ public final class Writes {
         @Option(names = "--dry-run", description = "Count the znodes without deleting them.")
         private boolean dryRun;
 
-        @Option(names = "--yes", description = BatonCommand.YES_IF_LARGE_HELP)
+        @Option(names = "--yes", description = Confirmation.YES_IF_LARGE_HELP)
         private boolean yes;
 
         @Parameters(paramLabel = "PATH")
@@ -229,7 +230,7 @@ public final class Writes {
                 deletions.put(root, list(client, root));
             }
             long count = deletions.values().stream().mapToLong(List::size).sum();
-            baton.confirmIfLarge(yes, count, "Delete " + count + " znodes at and below " + path + "?");
+            baton.confirmation().requireIfLarge(yes, count, "Delete " + count + " znodes at and below " + path + "?");
             for (Map.Entry<String, List<OpRequest>> subtree : deletions.entrySet()) {
                 delete(client, subtree.getKey(), subtree.getValue());
             }
@@ -238,7 +239,7 @@ public final class Writes {
         private List<OpRequest> list(BatonClient client, String root) throws InterruptedException, IOException {
             Deque<OpRequest> childrenFirst = new ArrayDeque<>();
             Subtree subtree = new Subtree(client, root, false);
-            subtree.show(baton.progress(), "Listing " + root);
+            subtree.show(baton.output().progress(), "Listing " + root);
             subtree.walk(
                     Subtree.ALL_LEVELS,
                     (node, depth) -> childrenFirst.push(
@@ -250,11 +251,11 @@ public final class Writes {
         private void delete(BatonClient client, String root, List<OpRequest> childrenFirst)
                 throws InterruptedException {
             try {
-                BulkWriter.send(client, childrenFirst, baton.progress(), "Deleting " + root);
+                BulkWriter.send(client, childrenFirst, baton.output().progress(), "Deleting " + root);
             } catch (NoNodeException | NotEmptyException | OutcomeUnknownException e) {
                 // Another client is changing the subtree, or a reply was lost. Fall back to the client, which retries
                 // but reports no progress.
-                baton.progress().begin("Deleting the rest of " + root);
+                baton.output().progress().begin("Deleting the rest of " + root);
                 client.delete(root, DeleteOptions.DEFAULT.withChildren());
             }
         }
@@ -275,7 +276,7 @@ public final class Writes {
         @Option(names = "-R", description = "Also apply the ACL to all descendants.")
         private boolean recursive;
 
-        @Option(names = "--yes", description = BatonCommand.YES_IF_LARGE_HELP)
+        @Option(names = "--yes", description = Confirmation.YES_IF_LARGE_HELP)
         private boolean yes;
 
         @Parameters(paramLabel = "PATH", index = "0")
@@ -293,8 +294,11 @@ public final class Writes {
             if (recursive && !yes) {
                 AtomicLong count = new AtomicLong();
                 new Subtree(client, path, false).walk(Subtree.ALL_LEVELS, (node, depth) -> count.incrementAndGet());
-                baton.confirmIfLarge(
-                        false, count.get(), "Replace the ACLs of " + count + " znodes at and below " + path + "?");
+                baton.confirmation()
+                        .requireIfLarge(
+                                false,
+                                count.get(),
+                                "Replace the ACLs of " + count + " znodes at and below " + path + "?");
             }
             Stat after = change(client, path);
             if (stat || baton.printer().format() != OutputFormat.TABLE) {

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.baton.cli.BatonCommand;
+import dev.baton.cli.ServerAccess;
 import dev.baton.cli.config.Settings;
 import dev.baton.cli.main.BatonMain;
 import dev.baton.server.BatonServer;
@@ -90,11 +90,11 @@ class ConsoleCommandTest {
     @Test
     void aClientCertificateCountsAsCredentials() {
         variables.putAll(Map.of("BATON_TLS", "true", "BATON_TLS_TRUST", "ca.pem"));
-        assertThat(new BatonCommand(new Settings(variables, dir)).hasCredentials())
+        assertThat(new ServerAccess(new Settings(variables, dir)::find).hasCredentials())
                 .isFalse();
 
         variables.put("BATON_TLS_CERTIFICATE", "operator.pem");
-        assertThat(new BatonCommand(new Settings(variables, dir)).hasCredentials())
+        assertThat(new ServerAccess(new Settings(variables, dir)::find).hasCredentials())
                 .isTrue();
     }
 

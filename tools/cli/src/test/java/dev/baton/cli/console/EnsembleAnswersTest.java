@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.config.Settings;
-import dev.baton.cli.net.AdminClient;
 import dev.baton.server.BatonServer;
 import dev.baton.server.PortReservation;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.options.AdminOptions;
 import dev.baton.server.options.ServerOptions;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,19 +33,25 @@ class EnsembleAnswersTest {
                             .with(AdminOptions.ENABLED, true)
                             .with(AdminOptions.HOST, "127.0.0.1")
                             .with(AdminOptions.PORT, 0));
-                    BatonCommand baton = new BatonCommand(new Settings(
-                            Map.of(
-                                    "BATON_CONNECT",
-                                    server.connectString(),
-                                    "BATON_ADMIN",
-                                    "http://127.0.0.1:" + server.adminPort(),
-                                    "BATON_TIMEOUT",
-                                    "60"),
-                            dir));
+                    BatonCommand baton = new BatonCommand(
+                            new Settings(
+                                    Map.of(
+                                            "BATON_CONNECT",
+                                            server.connectString(),
+                                            "BATON_ADMIN",
+                                            "http://127.0.0.1:" + server.adminPort(),
+                                            "BATON_TIMEOUT",
+                                            "60"),
+                                    dir),
+                            new PrintWriter(Writer.nullWriter()),
+                            new PrintWriter(Writer.nullWriter()));
                     EnsembleAnswers answers = new EnsembleAnswers(baton, "test")) {
-                assertThat(AdminClient.objects(answers.read("members", Map.of(), null), "members")
-                                .map(row -> row.get("id") + " " + row.get("reachable")))
-                        .containsExactly("1 true", "2 false");
+                assertThat(((List<?>) answers.read("members", Map.of(), null).get("members"))
+                                .stream()
+                                        .map(row -> (Map<?, ?>) row)
+                                        .map(row ->
+                                                row.get("id") + " " + row.get("reachable") + " " + row.get("state")))
+                        .containsExactly("1 true answering", "2 false missing");
             }
         }
     }

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAccess;
 import dev.baton.cli.config.Settings;
 import dev.baton.cli.config.TlsSettings;
 import dev.baton.cli.net.Problem;
@@ -198,8 +198,8 @@ class EnsembleProbeTest {
                 "BATON_CONNECT", "127.0.0.1:1",
                 "BATON_ADMIN", "http://{host}:" + http.getAddress().getPort(),
                 "BATON_AUTH", "digest:super:secret");
-        try (BatonCommand baton = new BatonCommand(new Settings(variables, Path.of("/nonexistent")))) {
-            EnsembleProbe.runPatiently(baton, List.of(), List.of());
+        try {
+            EnsembleProbe.runPatiently(access(variables), List.of(), List.of());
         } finally {
             http.stop(0);
         }
@@ -233,9 +233,7 @@ class EnsembleProbeTest {
                 Boolean.toString(tls),
                 "BATON_TIMEOUT",
                 "60");
-        try (BatonCommand baton = new BatonCommand(new Settings(variables, Path.of("/nonexistent")))) {
-            return EnsembleProbe.runPatiently(baton, List.of(), List.of());
-        }
+        return EnsembleProbe.runPatiently(access(variables), List.of(), List.of());
     }
 
     /**
@@ -270,27 +268,28 @@ class EnsembleProbeTest {
                 .untilAsserted(() -> {
                     try (BlockedServer follower =
                                     new BlockedServer("follower", Duration.ofSeconds(1), Duration.ofSeconds(1));
-                            BlockedServer leader = new BlockedServer("leader", Duration.ZERO, Duration.ofSeconds(2));
-                            BatonCommand baton = new BatonCommand(new Settings(
-                                    Map.of(
-                                            "BATON_CONNECT",
-                                            follower.address() + "," + leader.address(),
-                                            "BATON_ADMIN",
-                                            "http://127.0.0.1:1"),
-                                    Path.of("/nonexistent")))) {
-                        assertThat(EnsembleProbe.runBriefly(baton, List.of()).members())
+                            BlockedServer leader = new BlockedServer("leader", Duration.ZERO, Duration.ofSeconds(2))) {
+                        ServerAccess access = access(Map.of(
+                                "BATON_CONNECT",
+                                follower.address() + "," + leader.address(),
+                                "BATON_ADMIN",
+                                "http://127.0.0.1:1"));
+                        assertThat(EnsembleProbe.runBriefly(access, List.of()).members())
                                 .extracting(MemberState::role)
                                 .containsExactlyInAnyOrder("follower", "leader");
                     }
                 });
     }
 
+    private static ServerAccess access(Map<String, String> variables) {
+        return new ServerAccess(new Settings(variables, Path.of("/nonexistent"))::find);
+    }
+
     private static String problemOf(String role, Duration end) throws IOException, InterruptedException {
-        try (BlockedServer server = new BlockedServer(role, end);
-                BatonCommand baton = new BatonCommand(new Settings(
-                        Map.of("BATON_CONNECT", server.address(), "BATON_ADMIN", "http://127.0.0.1:1"),
-                        Path.of("/nonexistent")))) {
-            return EnsembleProbe.runBriefly(baton, List.of())
+        try (BlockedServer server = new BlockedServer(role, end)) {
+            ServerAccess access =
+                    access(Map.of("BATON_CONNECT", server.address(), "BATON_ADMIN", "http://127.0.0.1:1"));
+            return EnsembleProbe.runBriefly(access, List.of())
                     .members()
                     .get(0)
                     .problem()
@@ -308,17 +307,14 @@ class EnsembleProbeTest {
                 .untilAsserted(() -> {
                     try (BlockedServer first = new BlockedServer("follower", NEVER);
                             BlockedServer second = new BlockedServer("follower", NEVER);
-                            ServerSocket hanging = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
-                            BatonCommand baton = new BatonCommand(new Settings(
-                                    Map.of(
-                                            "BATON_CONNECT",
-                                            first.address() + "," + second.address() + ",127.0.0.1:"
-                                                    + hanging.getLocalPort(),
-                                            "BATON_ADMIN",
-                                            "http://127.0.0.1:1"),
-                                    Path.of("/nonexistent")))) {
+                            ServerSocket hanging = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+                        ServerAccess access = access(Map.of(
+                                "BATON_CONNECT",
+                                first.address() + "," + second.address() + ",127.0.0.1:" + hanging.getLocalPort(),
+                                "BATON_ADMIN",
+                                "http://127.0.0.1:1"));
                         long start = System.nanoTime();
-                        EnsembleState ensemble = EnsembleProbe.runBriefly(baton, List.of());
+                        EnsembleState ensemble = EnsembleProbe.runBriefly(access, List.of());
 
                         assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(4));
                         assertThat(ensemble.namedMembers()).isEmpty();

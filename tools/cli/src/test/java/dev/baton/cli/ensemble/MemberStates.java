@@ -14,7 +14,7 @@ public final class MemberStates {
 
     /** Returns the state of a server that has answered {@code srvr} with some lines. */
     public static MemberState answering(ServerAddress address, @Nullable Member member, String... lines) {
-        return MemberState.of(address, String.join("\n", lines), false).withMember(member);
+        return MemberState.of(address, String.join("\n", lines)).withMember(member);
     }
 
     public static MemberState silent(ServerAddress address, @Nullable Member member) {

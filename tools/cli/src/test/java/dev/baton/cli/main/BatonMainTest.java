@@ -120,7 +120,8 @@ class BatonMainTest {
 
     @Test
     void theHelpOfEachCommandHasAnExample() {
-        BatonCommand baton = new BatonCommand(new Settings(Map.of(), Path.of("/nonexistent")));
+        BatonCommand baton = new BatonCommand(
+                new Settings(Map.of(), Path.of("/nonexistent")), new PrintWriter(out), new PrintWriter(err));
         CommandLine line = new CommandTable(new PrintWriter(out), new PrintWriter(err)).parser(baton);
         line.getSubcommands().forEach((name, command) -> {
             if (!command.getCommandSpec().usageMessage().hidden()) {

@@ -19,7 +19,7 @@ import dev.baton.data.Perms;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.server.BatonServer;
-import dev.baton.server.admin.JsonReader;
+import dev.baton.server.admin.contract.Json;
 import dev.baton.server.options.ServerOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -115,7 +115,7 @@ class UntrustedTextTest {
         assertThat(text).doesNotContainPattern("[\\p{Cc}&&[^\n]]");
         Object parsed = format.equals("yaml")
                 ? new Yaml().load(text)
-                : JsonReader.readObject(new ByteArrayInputStream(text.getBytes(UTF_8)));
+                : Json.readObject(new ByteArrayInputStream(text.getBytes(UTF_8)));
         assertThat(parsed).isEqualTo(Map.of("data", CONTROLS));
     }
 
@@ -194,7 +194,8 @@ class UntrustedTextTest {
         for (String name : List.of("a b", "it's", "x' --connect evil", "x\u2003'--connect=evil")) {
             client.create("/names/" + name, null);
         }
-        try (BatonCommand baton = new BatonCommand(new Settings(environment, dir))) {
+        try (BatonCommand baton =
+                new BatonCommand(new Settings(environment, dir), new PrintWriter(out), new PrintWriter(err))) {
             Completions completions =
                     new Completions(baton, new CommandTable(new PrintWriter(out), new PrintWriter(err)));
 

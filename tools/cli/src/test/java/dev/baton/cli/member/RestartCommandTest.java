@@ -468,9 +468,9 @@ class RestartCommandTest {
     void onlyAHostNameOrAnAddressReachesTheShell(String host, boolean isValid) throws IOException {
         HttpServer admin = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         String summary = """
-                {"server_id": 1, "leader": 1, "client_port": 1, "secure_client_port": -1, "file_config": "",
+                {"server_id": 1, "time_millis": 0, "leader": 1, "client_port": 1, "secure_client_port": -1, "file_config": "",
                  "srvr": "Zookeeper version: 3.9.5-baton-0.1.0\\nZxid: 0x100000001\\nMode: leader\\n",
-                 "config": "server.1=HOST:2888:3888", "members": [{"id": 1, "state": "serving"}], "spare_voters": 0,
+                 "config": "server.1=HOST:2888:3888", "members": [], "spare_voters": 0,
                  "findings": [{"level": "good", "sentence": "Healthy", "detail": ""}]}
                 """;
         answer(admin, "member_summary", summary.replace("HOST", host), () -> {});

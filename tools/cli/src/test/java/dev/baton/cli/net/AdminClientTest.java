@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAccess;
 import dev.baton.cli.config.Settings;
 import dev.baton.client.AuthInfo;
 import java.io.IOException;
@@ -69,21 +69,21 @@ class AdminClientTest {
         "false, http://{host}:8080, 192.0.2.1, true"
     })
     void withTlsCredentialsAreSentInPlaintextOnlyOnRequest(boolean tls, String url, String host, boolean sent) {
-        BatonCommand baton = baton(Map.of("BATON_TLS", Boolean.toString(tls), "BATON_ADMIN", url));
-        AdminClient admin = AdminClient.of(baton, baton.adminUrls(host).get(0), Duration.ofSeconds(30))
+        ServerAccess access = access(Map.of("BATON_TLS", Boolean.toString(tls), "BATON_ADMIN", url));
+        AdminClient admin = AdminClient.of(access, access.adminUrls(host).get(0), Duration.ofSeconds(30))
                 .withAuth(SUPER)
                 .forMember(1);
 
         assertThat(admin.maySendCredentials()).isEqualTo(sent);
     }
 
-    private static BatonCommand baton(Map<String, String> variables) {
-        return new BatonCommand(new Settings(variables, Path.of("/nonexistent")));
+    private static ServerAccess access(Map<String, String> variables) {
+        return new ServerAccess(new Settings(variables, Path.of("/nonexistent"))::find);
     }
 
     @Test
     void aPasswordInTheUrlIsRefusedWithoutRepeatingIt() {
-        assertThatThrownBy(() -> baton(Map.of("BATON_ADMIN", "http://super:secret@zk1:8080"))
+        assertThatThrownBy(() -> access(Map.of("BATON_ADMIN", "http://super:secret@zk1:8080"))
                         .adminUrls("zk1"))
                 .hasMessageContaining("--auth")
                 .hasMessageNotContaining("secret");
@@ -97,8 +97,8 @@ class AdminClientTest {
         HttpServer http = serve(401, credentials, "");
         try {
             int port = http.getAddress().getPort();
-            BatonCommand baton = baton(Map.of("BATON_TLS", "true"));
-            AdminClient admin = AdminClient.of(baton, "http://0.0.0.0:" + port, Duration.ofSeconds(30))
+            ServerAccess access = access(Map.of("BATON_TLS", "true"));
+            AdminClient admin = AdminClient.of(access, "http://0.0.0.0:" + port, Duration.ofSeconds(30))
                     .withAuth(SUPER);
 
             assertThatThrownBy(() -> admin.get("sessions"))
