@@ -23,6 +23,8 @@ jobs:
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 25, cache: maven }
       - uses: ./.github/actions/maven
+      - uses: actions/setup-node@v6
+        with: { node-version: 26, package-manager-cache: false }
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v7

@@ -3,23 +3,28 @@ package dev.baton.integration.ensemble;
 import static dev.baton.testing.harness.EnsembleUnderTest.Part.BATON;
 import static dev.baton.testing.harness.EnsembleUnderTest.Part.BATON_OBSERVER;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
 import dev.baton.integration.harness.ClientKind;
 import dev.baton.integration.harness.ClientUnderTest;
 import dev.baton.integration.harness.RawConnection;
+import dev.baton.integration.harness.Terminal;
 import dev.baton.integration.storage.MixedWorkload;
 import dev.baton.integration.storage.TreeImage;
 import dev.baton.testing.harness.EnsembleUnderTest;
+import dev.baton.testing.harness.Ports;
 import dev.baton.testing.harness.ServerLogs;
 import dev.baton.testing.harness.ServerProduct;
 import dev.baton.testing.harness.ServerSettings;
 import dev.baton.testing.harness.ServerUnderTest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -138,6 +143,45 @@ class MixedVersionsIT {
                         .as("closing a session deletes its znode, whichever version created it")
                         .noneMatch(name -> ("/" + name).startsWith(EPHEMERAL));
             }
+        }
+    }
+
+    /** The tool reaches every member through the admin port of one, whose leader has the other version. */
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void theToolOperatesAnEnsembleInTheMiddleOfAnUpgrade(Version leaders) {
+        List<Integer> adminPorts = new ArrayList<>();
+        try (EnsembleUnderTest ensemble = EnsembleUnderTest.of(List.of(BATON, BATON, BATON), settings -> {
+            adminPorts.add(Ports.free());
+            return settings.withConfig("admin.enableServer", "true")
+                    .withConfig("admin.serverPort", adminPorts.getLast().toString());
+        })) {
+            for (int id = 1; id <= ensemble.size(); id++) {
+                ensemble.configure(id, (id == 1 ? leaders.other() : leaders)::applyTo);
+            }
+            ensemble.start();
+            String admin = "http://127.0.0.1:" + adminPorts.getFirst();
+            Terminal terminal = new Terminal(
+                    Map.of("CONNECT", ensemble.member(1).connectString(), "ADMIN", admin, "TIMEOUT", "60"));
+            // Only an admin port tells the free disk space, so each member must have been reached through it.
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(terminal.run("status"))
+                            .containsPattern("(?s)(ok[^\\n]+ GiB +baton .*){3}Healthy: tolerates one failure"));
+            assertThat(terminal.run("doctor"))
+                    .contains("All members have the same member list.")
+                    .doesNotContain("Cannot read", "not checked");
+            try (ClientUnderTest victim = ClientKind.BATON.connect(ensemble.connectString())) {
+                victim.sync("/");
+                String session = "0x" + Long.toHexString(victim.sessionId());
+                assertThat(terminal.run("sessions")).contains(session);
+                assertThat(terminal.run("kick", session)).contains("Expired 1 of 1");
+            }
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() ->
+                            assertThat(terminal.run("leader", "move", "1")).contains("Member 1 is now the leader."));
+            ensemble.kill(2);
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(terminal.run("status")).contains("Member 2 is missing."));
         }
     }
 
