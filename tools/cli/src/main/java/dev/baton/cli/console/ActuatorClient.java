@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.net.Problem;
-import dev.baton.server.admin.JsonReader;
+import dev.baton.server.admin.contract.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -99,7 +99,7 @@ final class ActuatorClient {
         Response response = exchangeInTime(path, body);
         Map<String, @Nullable Object> json;
         try {
-            json = JsonReader.readObject(new ByteArrayInputStream(response.body()));
+            json = Json.readObject(new ByteArrayInputStream(response.body()));
         } catch (IOException e) {
             json = Map.of();
         }

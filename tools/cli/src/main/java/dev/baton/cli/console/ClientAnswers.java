@@ -12,6 +12,8 @@ import dev.baton.data.Perms;
 import dev.baton.recipes.scheduler.JobControl;
 import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.JobRun;
+import dev.baton.server.admin.contract.Fields;
+import dev.baton.server.admin.contract.Identity;
 import dev.baton.server.auth.Authenticator;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +32,7 @@ final class ClientAnswers {
     private static final Map<String, Command> READS = Map.of(
             "znode", ZnodeAnswers::znode,
             "identity", ClientAnswers::identity,
+            "search_locks", LockAnswers::search,
             "jobs", ClientAnswers::jobs,
             "queues", QueueAnswers::list,
             "dead_letters", QueueAnswers::deadLetters,
@@ -39,7 +42,7 @@ final class ClientAnswers {
     private static final Map<String, Command> CHANGES = Map.ofEntries(
             Map.entry("write_znode", ZnodeAnswers::write),
             Map.entry("delete_znode", ZnodeAnswers::delete),
-            Map.entry("release_lock", ZnodeAnswers::release),
+            Map.entry("release_lock", LockAnswers::release),
             Map.entry(
                     "run_job",
                     (client, request) -> Map.of("accepted", job(client, request).runNow())),
@@ -73,9 +76,9 @@ final class ClientAnswers {
     }
 
     /** Answers like the admin command {@code identity}. */
-    private static Map<String, Object> identity(BatonClient client, ConsoleRequest request) {
+    private static Map<String, @Nullable Object> identity(BatonClient client, ConsoleRequest request) {
         AuthInfo operator = request.operator();
-        return Map.of("verified", operator != null && (administersRoot(client, operator) || isSuperUser(client)));
+        return Fields.of(new Identity(operator != null && (administersRoot(client, operator) || isSuperUser(client))));
     }
 
     private static boolean administersRoot(BatonClient client, AuthInfo operator) {

@@ -58,16 +58,17 @@ public final class ConsoleCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         // Reject a chroot: the servers report locks and history with full paths, which would refer to different znodes
         // under a chroot.
-        baton.refuseChroot("/");
-        ActuatorClient endpoint =
-                actuator == null ? null : new ActuatorClient(actuator, actuatorAuth, baton.timeout(ACTUATOR_TIMEOUT));
-        boolean needsKey = baton.hasCredentials() || (endpoint != null && actuatorAuth != null);
+        baton.access().refuseChroot("/");
+        ActuatorClient endpoint = actuator == null
+                ? null
+                : new ActuatorClient(actuator, actuatorAuth, baton.access().timeout(ACTUATOR_TIMEOUT));
+        boolean needsKey = baton.access().hasCredentials() || (endpoint != null && actuatorAuth != null);
         try (EnsembleAnswers answers = new EnsembleAnswers(baton, name);
                 ConsoleServer server = new ConsoleServer(port, answers, new TaskAnswers(endpoint), needsKey)) {
-            baton.printLine("The console is at " + server.address() + " (stop it with Ctrl-C)");
-            String refusal = baton.findRefusal();
+            baton.output().printLine("The console is at " + server.address() + " (stop it with Ctrl-C)");
+            String refusal = baton.access().findRefusal();
             if (refusal != null) {
-                baton.printNote(refusal + " The console keeps retrying.");
+                baton.output().printNote(refusal + " The console keeps retrying.");
             }
             new CountDownLatch(1).await();
             return ExitCode.OK;

@@ -9,7 +9,7 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
-import dev.baton.server.admin.JsonReader;
+import dev.baton.server.admin.contract.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -210,7 +210,7 @@ class ActuatorClientTest {
         return new Request(
                 method + " " + exchange.getRequestURI(),
                 exchange.getRequestHeaders().getFirst("Authorization"),
-                method.equals("POST") ? JsonReader.readObject(exchange.getRequestBody()) : Map.of());
+                method.equals("POST") ? Json.readObject(exchange.getRequestBody()) : Map.of());
     }
 
     private static HttpHandler responding(int status, String body) {

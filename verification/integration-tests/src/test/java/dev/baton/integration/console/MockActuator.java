@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.baton.server.admin.JsonReader;
+import dev.baton.server.admin.contract.Json;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -48,7 +48,7 @@ final class MockActuator implements AutoCloseable {
             String action = exchange.getRequestURI().getPath().replaceFirst(".*/", "");
             String json = isGet
                     ? "{\"tasks\":{\"orders\":" + tasks.size() + ",\"reports\":0}}"
-                    : answer(action, JsonReader.readObject(exchange.getRequestBody()));
+                    : answer(action, Json.readObject(exchange.getRequestBody()));
             exchange.sendResponseHeaders(isGet ? statusOfGet : statusOfPost, 0);
             exchange.getResponseBody().write(json.getBytes(UTF_8));
         }
