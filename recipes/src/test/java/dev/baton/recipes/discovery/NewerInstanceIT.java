@@ -44,7 +44,8 @@ class NewerInstanceIT extends RecipeSuite {
         get(registration.registered());
         String edited = client.getData(node)
                 .text()
-                .replace("\"weight\":100}", "\"weight\":5,\"until\":9},\"note\":{\"by\":\"ann\"}");
+                .replace("\"weight\":100", "\"weight\":5")
+                .replace("\"}}", "\",\"until\":9},\"note\":{\"by\":\"ann\"}}");
         client.setData(node, bytes(edited));
         await("the edit").atMost(LIMIT).until(() -> registration.instance().weight() == 5);
 

@@ -89,8 +89,13 @@ class ShopConsoleIT {
                         .atMost(Instance.PATIENCE)
                         .until(this::text, text -> text.matches("(?s).*:\\d+ orders-[12].*"));
 
+                shop.configure("inventory.picking-time", "30s");
+                var unused = shop.instance("inventory-1").post("/stock/coffee/take");
                 browser.get(linkTo("locks", readme));
-                awaitText("shipping");
+                awaitText("coffee");
+                assertThat(text())
+                        .contains(Long.toString(
+                                shop.instance("inventory-1").process().pid()));
             }
             watchAnOutage(shop);
         }

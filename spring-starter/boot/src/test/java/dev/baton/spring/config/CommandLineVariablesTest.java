@@ -42,6 +42,8 @@ class CommandLineVariablesTest {
             BATON_TLS_KEY=operator.key
             BATON_TLS_PASSWORD=secret
             BATON_ALLOW_STALE=true
+            BATON_ACTUATOR=http://127.0.0.1:1/actuator/baton
+            BATON_ACTUATOR_AUTH=basic:operator:secret
             BATON_OUTPUT=json
             BATON_TIMEOUT=3
             BATON_FENCING_TOKEN=42
