@@ -50,7 +50,12 @@ final class TrendCommands {
                 .with("lag_transactions", lags)
                 .with(
                         "changes",
-                        member.changes().stream().map(TrendCommands::change).toList());
+                        member.changes().stream().map(TrendCommands::change).toList())
+                .with("unseen", member.unseen().stream().map(TrendCommands::period).toList());
+    }
+
+    private static JsonObject period(Trends.Period period) {
+        return new JsonObject().with("from", period.fromMillis()).with("to", period.toMillis());
     }
 
     private static List<@Nullable Number> values(List<Sample> samples, Function<Sample, @Nullable Number> figure) {

@@ -7,8 +7,10 @@ import dev.baton.server.zab.wire.SideMessage;
 import dev.baton.server.zab.wire.SideMessage.Sample;
 import dev.baton.server.zab.wire.SideMessage.StateChange;
 import dev.baton.server.zab.wire.SideMessage.StateChange.State;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.SortedMap;
@@ -24,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each member forwards new entries on its other quorum connections. These form a tree rooted at the leader, so each
  * entry reaches each member once. A new connection receives the older entries with its first ping, after the failover
- * has completed, which is also how a restarted member gets its own history back.
+ * has completed, which is also how a restarted member gets its own history back. That history
+ * does not say when a member died, so each member also records the periods that it did not see for itself.
  */
 public final class Trends {
     /** The sampling interval. All members take their samples when the wall clock reaches a multiple of it. */
@@ -32,6 +35,9 @@ public final class Trends {
 
     /** The number of samples kept per member. */
     public static final int SAMPLE_COUNT = 180;
+
+    /** The shortest time without a turn of the event loop that can count as a pause. */
+    public static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
     private static final int CHANGES_MAX = 64;
 
@@ -44,8 +50,20 @@ public final class Trends {
      */
     private static final long AHEAD_MILLIS_MAX = 60_000;
 
-    /** One member's samples and state changes, oldest first. */
-    public record Member(long id, List<Sample> samples, List<StateChange> changes) {}
+    /**
+     * One member's samples and state changes, oldest first.
+     *
+     * @param unseen the time before this server started, followed by its pauses. Empty for the other members
+     */
+    public record Member(long id, List<Sample> samples, List<StateChange> changes, List<Period> unseen) {
+        /** Creates the entry of another member. */
+        public Member(long id, List<Sample> samples, List<StateChange> changes) {
+            this(id, samples, changes, List.of());
+        }
+    }
+
+    /** A period of wall clock time, in milliseconds since the Unix epoch. */
+    public record Period(long fromMillis, long toMillis) {}
 
     /** The samples and state changes recorded for one member. */
     private static final class Entries {
@@ -61,7 +79,13 @@ public final class Trends {
     /** The peers that have been sent the existing history on their current connection. */
     private final SortedSet<Long> informed = new TreeSet<>();
 
+    private final Deque<Period> unseen = new ArrayDeque<>();
+
+    /** When this member started, or resumed after its last pause. */
+    private long awakeNanos;
+
     private @Nullable State state;
+    private long stateMillis;
     private @Nullable Sample last;
     private long sampledNanos;
 
@@ -84,6 +108,19 @@ public final class Trends {
 
     void start() {
         sampledNanos = server.nowNanos();
+        awakeNanos = server.nowNanos();
+        unseen.add(new Period(0, server.wallMillis()));
+    }
+
+    /** Records that this member has not run for some time, which has just ended. */
+    public void paused(long nanos) {
+        awakeNanos = server.nowNanos();
+        unseen.add(new Period(server.wallMillis() - TimeUnit.NANOSECONDS.toMillis(nanos), server.wallMillis()));
+        if (unseen.size() > CHANGES_MAX) {
+            // Dropping the oldest pause would claim that this member saw that time.
+            unseen.removeFirst();
+            unseen.addFirst(new Period(0, unseen.removeFirst().toMillis()));
+        }
     }
 
     /** Records the sample for the interval that has just ended. */
@@ -127,6 +164,7 @@ public final class Trends {
         informed.clear();
         if (next != state) {
             state = next;
+            stateMillis = server.wallMillis();
             add(new StateChange(self, server.wallMillis(), next, role.leader()));
         }
     }
@@ -136,7 +174,9 @@ public final class Trends {
      * learner that loses its leader may itself be the cause.
      */
     void observed(long member, State observed, long agoNanos) {
-        long since = server.wallMillis() - TimeUnit.NANOSECONDS.toMillis(agoNanos);
+        // Silence during this member's own pause says nothing about the other one.
+        long silentNanos = Math.min(agoNanos, server.nowNanos() - awakeNanos);
+        long since = server.wallMillis() - TimeUnit.NANOSECONDS.toMillis(silentNanos);
         StateChange change = new StateChange(member, since, observed, RoleChange.NO_LEADER);
         if (add(change) && server.mode().isLeading()) {
             pass(change, member);
@@ -152,13 +192,22 @@ public final class Trends {
         }
         informed.add(peer);
         for (Member member : view()) {
-            // Don't pass on past LOST and RETURNED state changes. A former leader may have reported the other members
-            // as lost only because it was itself cut off by a partition.
             member.changes().stream()
-                    .filter(change -> change.state() != State.LOST && change.state() != State.RETURNED)
+                    .filter(change -> isReliableFor(peer, change))
                     .forEach(change -> server.offer(peer, change));
             member.samples().forEach(sample -> server.offer(peer, sample));
         }
+    }
+
+    /**
+     * Returns whether a past change is passed on. LOST and RETURNED are only those of the current leader: a former one
+     * may have reported the other members as lost only because it was itself cut off by a partition.
+     */
+    private boolean isReliableFor(long peer, StateChange change) {
+        if (change.state() != State.LOST && change.state() != State.RETURNED) {
+            return true;
+        }
+        return state == State.LEADING && change.wallMillis() >= stateMillis && change.member() != peer;
     }
 
     /** Forgets a peer whose connection has closed, so that it is sent the history again when it reconnects. */
@@ -243,7 +292,8 @@ public final class Trends {
                 }
             }
             samples.sort(Comparator.comparingLong(Sample::wallMillis));
-            all.add(new Member(id, samples, List.copyOf(entries.changes.values())));
+            List<StateChange> changes = List.copyOf(entries.changes.values());
+            all.add(id == self ? new Member(id, samples, changes, List.copyOf(unseen)) : new Member(id, samples, changes));
         });
         return all;
     }

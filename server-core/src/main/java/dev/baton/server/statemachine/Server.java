@@ -6,6 +6,7 @@ import dev.baton.server.health.Limit;
 import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.monitoring.ServerMonitor;
 import dev.baton.server.monitoring.Trends;
+import dev.baton.server.monitoring.Trends;
 import dev.baton.server.stats.ServerMode;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;
@@ -123,8 +124,16 @@ public final class Server implements PeerListener {
         if (started) {
             monitor.stages.endTurn(zab.lastZxid(), zab.persistedZxid());
         }
+        long idleNanos = nowNanos - context.nowNanos;
+        // An idle server also has no turns, but only a paused one misses its deadline.
+        boolean paused = started
+                && idleNanos >= Trends.PAUSE_NANOS_MIN
+                && nowNanos - Trends.PAUSE_NANOS_MIN / 2 > nextDeadlineNanos();
         context.nowNanos = started ? Math.max(context.nowNanos, nowNanos) : nowNanos;
         context.wallMillis = wallMillis;
+        if (paused) {
+            monitor.trends.paused(idleNanos);
+        }
         zab.setTime(context.nowNanos);
         // While the members' digests disagree, prefer a DIFF of any size: a snapshot would overwrite the learner's
         // data, which may be needed to decide who is right.

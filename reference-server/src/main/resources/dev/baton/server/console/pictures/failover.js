@@ -10,15 +10,16 @@ const WORDS = {
   synchronization: 'catching up',
   following: 'serving',
   leading: 'leading',
+  unknown: 'unknown',
 };
-const STATES_IN_KEY = ['lost', 'stalled', 'election', 'synchronization', 'following'];
+const STATES_IN_KEY = ['lost', 'stalled', 'election', 'synchronization', 'following', 'unknown'];
 
 /** @param story the result of `failOver` in states.js */
 export function FailOver({ story }) {
   if (!story) {
     return html`<p class="quiet">This member no longer has the state changes from that time.</p>`;
   }
-  const sentence = summaryOf(story.gap);
+  const sentence = summaryOf(story);
   const memberTrack = ({ id, parts }) => html`
     <span>Member ${id}</span>
     <div class="track" data-member=${id}>${parts.map((one) => part(story, one, WORDS[one.state]))}</div>`;
@@ -39,12 +40,16 @@ export function FailOver({ story }) {
 
 const lengthOf = (gap) => millis(gap.to - gap.from);
 
-function summaryOf(gap) {
+function summaryOf({ self, seen, gap }) {
+  if (!seen) {
+    const reason = self === null ? '' : `: member ${self} did not see all of this time. Try another member's console`;
+    return `The effect on writes is unknown${reason}.`;
+  }
   if (!gap) {
     return 'Writes were not interrupted.';
   }
   return gap.open
-    ? `Clients have been unable to write for ${lengthOf(gap)}.`
+    ? `Clients of member ${self} have been unable to write for ${lengthOf(gap)}.`
     : `Clients could not write for ${lengthOf(gap)}.`;
 }
 
@@ -54,7 +59,10 @@ const part = (story, { state, from, to }, label) => html`
   <i class=${state} style=${bar(from, to, story)} title=${label}><span>${label}</span></i>`;
 
 function WritesTrack({ story }) {
-  const { gap, begin, end } = story;
+  const { seen, gap, begin, end } = story;
+  if (!seen) {
+    return html`<div class="track writes">${part(story, { state: 'unknown', from: begin, to: end }, 'unknown')}</div>`;
+  }
   const available = (from, to) => part(story, { state: 'following', from, to }, 'available');
   return html`
     <div class="track writes">
@@ -76,7 +84,7 @@ function StateTable({ story }) {
   const { from, end, tracks } = story;
   const start = (states) => (track) =>
     track.parts
-      .filter((one) => states.includes(one.state) && (one.from >= from || one.to > end))
+      .filter((one) => states.includes(one.state) && !one.continued && (one.from >= from || one.to > end))
       .map((one) => offset(story, one.from))
       .join(', ') || '–';
   const columns = [

@@ -27,7 +27,7 @@ export function Topology({ rows, spare }) {
   const top = Math.min(0, ...placed.map((one) => one.y)) - RADIUS - 6;
   const height = Math.max(0, ...placed.map((one) => one.y)) + RADIUS + 26 - top;
   const missing = rows.filter(isMissing).map((member) => member.id ?? member.address);
-  const leadership = leader ? `Member ${leader.id} is the leader` : 'There is no leader';
+  const leadership = leader ? `Member ${leader.id} is the leader` : 'No leader is known';
   const summary = `${leadership}. Known to be missing: ${missing.join(', ') || 'none'}.`;
   const width = 2 * x + 90;
   return html`
