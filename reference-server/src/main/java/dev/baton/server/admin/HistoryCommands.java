@@ -5,6 +5,7 @@ import dev.baton.server.backup.Change;
 import dev.baton.server.backup.ZnodeHistory;
 import dev.baton.server.statemachine.OperatorTree;
 import dev.baton.server.tree.Znode;
+import dev.baton.server.tree.ZnodeLifetime;
 import java.util.concurrent.CompletableFuture;
 
 /** The {@code history} command, which shows the changes to a znode. */
@@ -116,6 +117,7 @@ final class HistoryCommands {
                 .with("zxid", TextFormat.hex(change.zxid()))
                 .with("time", change.time().toEpochMilli())
                 .with("operation", change.operation().label())
+                .with("ephemeral", ZnodeLifetime.of(change.owner()) == ZnodeLifetime.EPHEMERAL)
                 .with("data", ZnodeCommands.text(change.data()));
         return sessions
                 ? json.with("session_id", change.session() == 0 ? null : TextFormat.hex(change.session()))

@@ -222,14 +222,21 @@ public final class LocalServerInfo implements ServerInfo {
         ServerOptions inForce = options.ensembleConfig()
                 .map(ensemble -> options.withClientAddressOf(ensemble.member(options.serverId())))
                 .orElse(options);
+        // These options can have a placeholder, such as -1 for a number of ticks or 0 for any free port.
+        Map<ServerOption<?>, Object> resolved = Map.of(
+                OptionTable.MIN_SESSION_TIMEOUT, options.sessionTimeoutMin().toMillis(),
+                OptionTable.MAX_SESSION_TIMEOUT, options.sessionTimeoutMax().toMillis(),
+                OptionTable.DATA_LOG_DIR, options.dataLogDir(),
+                OptionTable.CLIENT_PORT, clientPort(),
+                SecurityOptions.SECURE_CLIENT_PORT, secureClientPort());
         return OptionTable.rows().stream()
-                .map(option -> setting(inForce, option))
+                .map(option -> setting(inForce, option, resolved.get(option)))
                 .toList();
     }
 
     /** Describes an option. Its formatted values contain no secrets. */
-    private static <T> Setting setting(ServerOptions all, ServerOption<T> option) {
-        String value = option.format(all.get(option));
+    private static <T> Setting setting(ServerOptions all, ServerOption<T> option, @Nullable Object resolved) {
+        String value = resolved == null ? option.format(all.get(option)) : resolved.toString();
         String defaultValue = option.format(option.defaultValue());
         return new Setting(option.key(), value, defaultValue, all.isSet(option), option.description());
     }

@@ -2,7 +2,7 @@
 
 import { keyParameter } from './key.js';
 
-const COMMANDS = document.querySelector('meta[name=commands]').content;
+export const COMMANDS = document.querySelector('meta[name=commands]').content;
 
 /**
  * A command failed. `status` is the HTTP status, or 0 if there was no response. `needsKey` tells whether this browser
@@ -29,25 +29,33 @@ export class Api {
   }
 
   /** Runs a read-only command and returns its response. */
-  read(name, parameters) {
-    return send('GET', name, this.authorization(), parameters);
+  async read(name, parameters) {
+    const authorization = this.authorization();
+    const response = await send('GET', name, authorization, parameters);
+    // An operator who has signed out meanwhile must not get what only the previous one may see.
+    return authorization === this.authorization() ? response : this.read(name, parameters);
   }
 
   /** Returns a command's response, or null if the server does not support the command or cannot run it right now. */
-  async readIfPossible(name, parameters) {
-    try {
-      return await this.read(name, parameters);
-    } catch (error) {
-      if (error.status === 0) {
-        throw error;
-      }
-      return null;
-    }
+  readIfPossible(name, parameters) {
+    return unlessRefused(this.read(name, parameters));
   }
 
   /** Runs a command that changes something. The operator must have allowed changes. */
   change(name, parameters, body) {
     return send('POST', name, this.authorization(), parameters, body);
+  }
+}
+
+/** Returns the result of some commands, or null if the server rejects one. Any other failure is passed on. */
+export async function unlessRefused(result) {
+  try {
+    return await result;
+  } catch (error) {
+    if (error.status > 0) {
+      return null;
+    }
+    throw error;
   }
 }
 

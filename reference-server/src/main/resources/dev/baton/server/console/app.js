@@ -5,7 +5,7 @@ import { render } from './lib/preact.js';
 import { html } from './components.js';
 import { DialogProvider } from './dialog.js';
 import { clock } from './format.js';
-import { Failure, SignInButton } from './identity.js';
+import { Failure, Identity } from './identity.js';
 import { useShortcuts } from './keyboard.js';
 import { OperatorProvider, useOperator } from './operator.js';
 import { PAGES, PageContext, internalError, useCurrentPage, visiblePages } from './pages.js';
@@ -19,8 +19,8 @@ const App = () => html`
   <//>`;
 
 function Console() {
-  const { api } = useOperator();
-  const { shown, page } = useCurrentPage(api);
+  const { api, operator } = useOperator();
+  const { shown, page } = useCurrentPage(api, operator.authorization);
   const { name, ensemble, loaded, stale } = shown;
   const pages = visiblePages(ensemble);
   const title = loaded && PAGES[name].title;
@@ -50,23 +50,15 @@ function Console() {
 }
 
 function Header({ shown, pages }) {
-  const { operator } = useOperator();
   const { name } = shown.ensemble;
   return html`
     <header>
       <a class="name" href="#/overview">Baton</a>
       <span class="ensemble" title=${name}>${name}</span>
       <${HealthBadge} shown=${shown} />
-      <${SignInButton}>${statusOf(operator)}<//>
+      <${Identity} />
       <${Navigation} pages=${pages} current=${shown.name} />
     </header>`;
-}
-
-function statusOf({ unverified, changes, authorization }) {
-  if (unverified) {
-    return 'Unverified user';
-  }
-  return changes ? 'Changes enabled' : authorization ? 'Signed in' : 'Read-only';
 }
 
 function Navigation({ pages, current }) {

@@ -25,10 +25,14 @@ export function DialogProvider({ children }) {
       element.current.showModal();
     }
   }, [shown]);
+  // A closed dialog must not keep a password or protected data. The event comes late, so another one may be open by then.
+  const clear = () => element.current.open || setShown(({ key }) => ({ key, content: null }));
   return html`
     <${DialogContext.Provider} value=${dialog}>
       ${children}
-      <dialog ref=${element} onCancel=${keepDraft}><${Fragment} key=${shown.key}>${shown.content}<//></dialog>
+      <dialog ref=${element} onCancel=${keepDraft} onClose=${clear}>
+        <${Fragment} key=${shown.key}>${shown.content}<//>
+      </dialog>
     <//>`;
 }
 

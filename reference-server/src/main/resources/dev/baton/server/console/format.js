@@ -93,6 +93,14 @@ export function text(data) {
   }
 }
 
+/** Returns a one-line value without the line breaks that follow it. Any other text is returned as it is. */
+export const withoutTrailingBreak = (value) => /^([^\r\n]+)[\r\n]+$/.exec(value)?.[1] ?? value;
+
+export const hasTrailingBreak = (value) => withoutTrailingBreak(value) !== value;
+
+/** Makes the line breaks after a one-line value visible. */
+export const withVisibleBreak = (value) => (hasTrailingBreak(value) ? value.replace(/\r\n?|\n/g, '↵') : value);
+
 /** Returns a hex dump: offset, bytes and printable characters. */
 export function hex(data, rowsMax = 256) {
   const rows = [];
@@ -145,7 +153,7 @@ export function formsOf(data) {
     } catch {
       // It is text, but not JSON.
     }
-    forms.Text = () => found;
+    forms.Text = () => withVisibleBreak(found);
   }
   forms.Hex = () => hex(data);
   return forms;
@@ -155,3 +163,5 @@ export function formsOf(data) {
 export const readable = (data) => (data?.length ? Object.values(formsOf(data))[0]() : '');
 
 export const childPath = (parent, name) => (parent === '/' ? `/${name}` : `${parent}/${name}`);
+
+export const parentPath = (path) => path.slice(0, path.lastIndexOf('/')) || '/';

@@ -1,9 +1,11 @@
 /** Shows the changes to a znode that are still in the server's log, and commands that restore earlier versions. */
 
-import { CommandError } from './api.js';
+import { CommandError, unlessRefused } from './api.js';
+import { loadSessions, sessionLink } from './clients.js';
 import { Command, html, when } from './components.js';
 import { Difference, difference } from './diff.js';
-import { counted, decoded, readable, word } from './format.js';
+import { counted, decoded, parentPath, readable, word } from './format.js';
+import { usePage } from './pages.js';
 import { treeLink } from './znodes.js';
 
 const LINES_SHOWN = 40;
@@ -21,7 +23,7 @@ const VERBS = {
  * @param znode the response to the `znode` command, or just the path if the znode does not exist
  * @param last the history that was loaded last, or null
  */
-export async function loadHistory(api, znode, last) {
+export async function loadHistory(api, ensemble, znode, last) {
   const key = [znode.path, znode.modified_zxid, znode.acl_version, znode.created_zxid].join(' ');
   if (last?.key === key) {
     return last;
@@ -29,10 +31,10 @@ export async function loadHistory(api, znode, last) {
   try {
     const [history, sessions] = await Promise.all([
       api.read('history', { path: znode.path }),
-      api.readIfPossible('sessions'),
+      unlessRefused(loadSessions(api, ensemble)),
     ]);
-    const clients = new Map((sessions?.sessions ?? []).map((session) => [session.session_id, session.client]));
-    const versions = versionsOf(history, clients);
+    const versions = versionsOf(history, sessions?.byId ?? new Map());
+    markEphemeral(versions, znode);
     // The member's log can lag slightly behind its memory. Cache the history only once it includes the latest change.
     const complete = znode.modified_zxid
       ? versions.some((version) => version.zxid === znode.modified_zxid)
@@ -50,7 +52,7 @@ export async function loadHistory(api, znode, last) {
  * Returns the znode's versions, newest first. Each has its own data and that of the previous version. `at` is the
  * transaction after which the znode had this version.
  */
-function versionsOf({ before, before_zxid: at, changes }, clients) {
+function versionsOf({ before, before_zxid: at, changes }, sessions) {
   const versions = before ? [{ ...before, at, exists: true, data: decoded(before.data) }] : [];
   for (const change of changes) {
     const previous = versions.at(-1);
@@ -62,17 +64,49 @@ function versionsOf({ before, before_zxid: at, changes }, clients) {
       exists,
       data: writes ? decoded(change.data) : exists ? (previous?.data ?? null) : null,
       previous: previous?.data ?? null,
-      client: clients.get(change.session_id),
+      session: sessions.get(change.session_id),
     });
   }
   return versions.reverse();
 }
 
 /**
+ * Marks the versions that belong to an ephemeral znode. A path can have had several znodes. The creation of each says
+ * what it was, but may be older than the history, in which case its end or its current owner can tell.
+ */
+function markEphemeral(versions, znode) {
+  let life = [];
+  for (const version of versions) {
+    life.push(version);
+    if (version.operation === 'create' || version === versions.at(-1)) {
+      const isOwned = life[0] === versions[0] && Boolean(znode.session_id);
+      const ephemeral = isOwned || life.some((one) => one.ephemeral || one.operation === 'closeSession');
+      for (const one of life) {
+        one.ephemeral = ephemeral;
+      }
+      life = [];
+    }
+  }
+}
+
+/** Returns why `baton undo` could not restore a version, or null if it can. */
+function obstacleTo(version, { path, session_id: owner }, { isOrphan }) {
+  if (/^\/zookeeper(\/|$)/.test(path)) {
+    return "The server's own znodes cannot be restored.";
+  }
+  if (version.ephemeral || owner) {
+    return 'Ephemeral znodes cannot be restored.';
+  }
+  const parent = parentPath(path);
+  return isOrphan ? html`Restore <a href="${treeLink(parent)}&history">${parent}</a> first: it does not exist.` : null;
+}
+
+/**
  * Shows a history below its znode.
  * @param chosen zxid of the change selected in the URL, or an empty string
  */
-export function History({ history, path, chosen }) {
+export function History({ history, znode, chosen }) {
+  const { path } = znode;
   if (history.problem) {
     return html`
       <h2>History</h2>
@@ -86,7 +120,7 @@ export function History({ history, path, chosen }) {
       <${Origin} version=${version} path=${path} />
       <div>
         <div><${Content} version=${version} /></div>
-        ${i > 0 && version.exists && html`<${Restore} version=${version} path=${path} history=${history} />`}
+        ${i > 0 && version.exists && html`<${Restore} version=${version} znode=${znode} history=${history} />`}
       </div>
     </li>`;
   return html`
@@ -108,25 +142,36 @@ const Origin = ({ version, path }) => html`
     <div class="quiet">${author(version)}</div>
   </div>`;
 
-const Restore = ({ version, path, history }) => html`
-  <details>
-    <summary>Restore this version</summary>
-    <p class="quiet">Run this on a member's machine. It restores the data and the ACL.</p>
-    <${Command} text="baton undo ${word(path)} --at ${word(version.at)} --no-children ${from(history)}" />
-  </details>`;
+function Restore({ version, znode, history }) {
+  const { ensemble } = usePage();
+  const obstacle = obstacleTo(version, znode, history);
+  if (obstacle) {
+    return html`<p class="quiet">${obstacle}</p>`;
+  }
+  const command = `undo ${word(znode.path)} --at ${word(version.at)} --no-children ${from(history)}`;
+  return html`
+    <details>
+      <summary>Restore this version</summary>
+      <p class="quiet">Run this on a member's machine. It restores the data and the ACL.</p>
+      <${Command} text=${ensemble.shell(command)} />
+    </details>`;
+}
 
 /** Returns the options that point to this member's files. */
 const from = ({ data_dir: data, data_log_dir: logs }) =>
   `--from ${word(data)}${logs === data ? '' : ` --from-logs ${word(logs)}`}`;
 
-function author({ session_id: session, client, operation }) {
+function author({ session_id: id, session, operation }) {
   if (!operation) {
     return 'from before the oldest change shown';
   }
-  if (session === undefined) {
+  if (id === undefined) {
     return 'The session is visible only with all permissions on the root znode.';
   }
-  return session ? html`${client && html`<div>${client}</div>`}<div>session ${session}</div>` : 'the server';
+  if (!session) {
+    return id ? `session ${id}` : 'the server';
+  }
+  return html`${session.client && html`<div>${session.client}</div>`}<a href=${sessionLink(id)}>session ${id}</a>`;
 }
 
 /** Shows the diff against the previous version, or the full data of the first version. */

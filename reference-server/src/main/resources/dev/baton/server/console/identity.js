@@ -23,9 +23,6 @@ const UNVERIFIED =
 /** Encodes text in UTF-8 with one character for each byte, because a browser sends only such characters in a header. */
 const headerText = (text) => String.fromCharCode(...new TextEncoder().encode(text));
 
-const authorizationOf = (user, password) =>
-  user || password ? headerText(`digest ${user || 'operator'}:${password}`) : null;
-
 /** Returns why these credentials cannot be verified, or null if they can. */
 const problemWith = (authorization) =>
   verify(authorization).then(
@@ -42,7 +39,8 @@ export function SignIn({ done }) {
     event.preventDefault();
     const form = event.target;
     const { user, password, changes } = form.elements;
-    const authorization = authorizationOf(user.value, password.value);
+    const name = user.value || (password.value ? 'operator' : null);
+    const authorization = name && headerText(`digest ${name}:${password.value}`);
     const unverified = event.submitter?.name === 'anyway' && authorization !== null;
     const found = authorization && !unverified && (await problemWith(authorization));
     // The operator may have cancelled meanwhile.
@@ -50,7 +48,7 @@ export function SignIn({ done }) {
     if (found) {
       setProblem(found);
     } else if (isStillOpen) {
-      signIn({ authorization, unverified, changes: changes.checked });
+      signIn({ user: name, authorization, unverified, changes: changes.checked });
       dialog.close();
       done();
     }
@@ -74,11 +72,23 @@ export function SignIn({ done }) {
 }
 
 /** Opens the sign-in form, and reloads the page once the operator has signed in. */
-export function SignInButton({ children }) {
+function SignInButton({ children }) {
   const { reload } = usePage();
   const dialog = useDialog();
   const open = () => dialog.open(html`<${SignIn} done=${reload} />`);
   return html`<button type="button" onClick=${open}>${children}</button>`;
+}
+
+/** Shows who is signed in and what they may do, with the buttons to sign in and out. */
+export function Identity() {
+  const { operator, signOut } = useOperator();
+  const { user, unverified, changes } = operator;
+  return html`
+    <div class="identity">
+      ${user && html`<span class="quiet">Signed in as ${user}</span>`}
+      <${SignInButton}>${unverified ? 'Unverified user' : changes ? 'Changes enabled' : 'Read-only'}<//>
+      ${(user || changes) && html`<button type="button" onClick=${signOut}>Sign out</button>`}
+    </div>`;
 }
 
 /** Shows why a command failed. If permission was denied, it offers to sign in. */

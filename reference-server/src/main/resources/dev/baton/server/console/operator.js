@@ -5,11 +5,11 @@ import { createContext } from './lib/preact.js';
 import { Api } from './api.js';
 import { html } from './components.js';
 
-const ANONYMOUS = { authorization: null, unverified: false, changes: false };
+const ANONYMOUS = { user: null, authorization: null, unverified: false, changes: false };
 
 const OperatorContext = createContext();
 
-/** Returns the `operator`, the `api` that sends their credentials, and `signIn`, which replaces the operator. */
+/** Returns the `operator`, the `api` that sends their credentials, `signIn`, which replaces them, and `signOut`. */
 export const useOperator = () => useContext(OperatorContext);
 
 export function OperatorProvider({ children }) {
@@ -21,5 +21,6 @@ export function OperatorProvider({ children }) {
     authorization.current = next.authorization;
     setOperator(next);
   };
-  return html`<${OperatorContext.Provider} value=${{ operator, api, signIn }}>${children}<//>`;
+  const signOut = () => signIn(ANONYMOUS);
+  return html`<${OperatorContext.Provider} value=${{ operator, api, signIn, signOut }}>${children}<//>`;
 }

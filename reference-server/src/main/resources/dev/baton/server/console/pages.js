@@ -5,6 +5,7 @@
  * - `load({ api, ensemble, parameters, state })`, which returns the properties of `View`. The result can also contain
  *   `changes`, which are passed to `update` (see `usePage`) unless a newer load has started in the meantime.
  * - Optionally `initialState()`. A page keeps its state, such as its filter, while the operator visits other pages.
+ *   Signing in or out resets each field that starts as null or an object, so keep data from the servers in those.
  * - Optionally `reloadMillis`, the time between refreshes.
  */
 
@@ -72,11 +73,12 @@ const attempt = (promise) =>
 
 /**
  * Keeps the page in the URL up to date.
+ * @param authorization the operator's credentials. When they change, all pages discard what they have loaded
  * @returns `shown`, which is the page with its data or with the error that kept it from loading, and `page`, which is
  *   the value of `PageContext`
  */
-export function useCurrentPage(api) {
-  const { states, stateOf, updateState } = usePageStates();
+export function useCurrentPage(api, authorization) {
+  const { states, stateOf, updateState, discardData } = usePageStates();
   const { ensemble, loadEnsemble } = useEnsemble(api);
   const [shown, setShown] = useState(() => ({ name: route().name, ensemble: ensemble.current }));
   const loads = useRef(0);
@@ -125,10 +127,12 @@ export function useCurrentPage(api) {
 
   // An ordinary effect would delay the first requests until after the first frame.
   useLayoutEffect(() => {
+    discardData();
+    setShown((last) => ({ ...last, view: null, data: null, error: null }));
     reload();
     addEventListener('hashchange', reload);
     return () => removeEventListener('hashchange', reload);
-  }, [reload]);
+  }, [authorization, discardData, reload]);
 
   // A tab in the background does not refresh, so its verdict can be hours old when the operator returns.
   useLayoutEffect(() => {
@@ -155,8 +159,10 @@ function usePageStates() {
   const [states, setStates] = useState({});
   // A load must see an update that has not been rendered yet.
   const latest = useRef(states);
+  const views = useRef({});
   const stateOf = useCallback((name, view) => {
     if (!latest.current[name]) {
+      views.current[name] = view;
       latest.current = { ...latest.current, [name]: view.initialState?.() ?? {} };
     }
     return latest.current[name];
@@ -167,7 +173,18 @@ function usePageStates() {
     latest.current = { ...latest.current, [name]: { ...state, ...fields } };
     setStates(latest.current);
   }, []);
-  return { states, stateOf, updateState };
+  const discardData = useCallback(() => {
+    const entries = Object.entries(latest.current).map(([name, state]) => [name, inputOf(state, views.current[name])]);
+    latest.current = Object.fromEntries(entries);
+    setStates(latest.current);
+  }, []);
+  return { states, stateOf, updateState, discardData };
+}
+
+/** Returns a page's initial state, except for what the operator has entered, such as a filter. */
+function inputOf(state, view) {
+  const fields = Object.entries(view.initialState?.() ?? {});
+  return Object.fromEntries(fields.map(([name, value]) => [name, typeof value === 'object' ? value : state[name]]));
 }
 
 /** Returns a ref to the `ensemble`, and `loadEnsemble`, which refreshes it and returns its health. */

@@ -19,7 +19,8 @@ export function SearchPanel({ selected }) {
   const run = (from) => {
     const round = new AbortController();
     update({ round });
-    from.run(api, (next) => update({ search: next }), round.signal);
+    // Signing in or out discards the round, along with what it has found so far.
+    from.run(api, (next) => update((latest) => (latest.round === round ? { search: next } : {})), round.signal);
   };
   const edit = (fields) => {
     state.round?.abort();
@@ -78,6 +79,7 @@ function Outcome({ search, resume }) {
 
 /** Reports each reason why there could be more matches. */
 function Omissions({ search: { text, root, queue, denied, omitted, rejected, error }, resume }) {
+  const { ensemble } = usePage();
   const moreDenied = denied.length > DENIED_SHOWN ? ` and ${number(denied.length - DENIED_SHOWN)} more` : '';
   const pause = error ? error.message : 'It paused to limit the load on the server.';
   const reasons = [
@@ -87,12 +89,12 @@ function Omissions({ search: { text, root, queue, denied, omitted, rejected, err
     queue.length > 0 && `${pause} ${counted(queue.length, 'subtree')} left to search.`,
   ];
   const isLimited = queue.length > 0 || omitted > 0 || rejected > 0;
-  const command = `baton find ${word(root)} --name ${word(`*${text}*`)}`;
+  const command = ensemble.shell(`find ${word(root)} --name ${word(`*${text}*`)}`);
   return html`
     <div class="notice warning">
       <p><strong>The search is incomplete.</strong></p>
       ${reasons.map((reason) => reason && html`<p>${reason}</p>`)}
       ${queue.length > 0 && resume && html`<p><button type="button" onClick=${resume}>Continue searching</button></p>`}
-      ${isLimited && html`<p>This command has no limit: <code>${command}</code></p>`}
+      ${isLimited && html`<p>This command has no limit, but is case-sensitive: <code>${command}</code></p>`}
     </div>`;
 }

@@ -2,10 +2,11 @@
 
 import { Table, html } from '../components.js';
 import { EventTable, Timeline } from '../events.js';
-import { bytes, duration, millis, number } from '../format.js';
+import { bytes, millis, number } from '../format.js';
 import { usePage } from '../pages.js';
 import { Charts, lastValue } from '../pictures/charts.js';
 import { Topology } from '../pictures/topology.js';
+import { MemberState } from '../presence.js';
 import { toldByLeader } from '../states.js';
 import { findings } from '../verdict.js';
 
@@ -150,29 +151,4 @@ function ownRow(monitor, members, trends, serving) {
     heap_max_bytes: monitor['jvm_memory_bytes_max{area="heap"}'],
     disk_free_bytes: free.every(Number.isFinite) ? Math.min(...free) : null,
   };
-}
-
-function MemberState({ member }) {
-  const since = member.since_millis === undefined ? '' : ` for ${duration(Math.max(0, member.since_millis))}`;
-  if (member.reachable === null) {
-    return html`<span class="quiet" title=${member.problem}>unknown</span>`;
-  }
-  if (member.state === 'joining') {
-    return `catching up${since}`;
-  }
-  // A row without a state describes a member that was asked directly.
-  if (!member.reachable || (member.problem && !member.state)) {
-    return html`<span class=${member.self ? 'error' : 'warning'}>${member.problem}${since && `,${since}`}</span>`;
-  }
-  const faults = (member.conditions ?? []).filter(
-    (name) => name !== 'no-clients' && !member.conditions.includes(name.replace(/-near-limit$|$/, '-at-limit')),
-  );
-  if (faults.length > 0) {
-    return html`<span class="warning">${faults.join(', ').replaceAll('-', ' ')}</span>`;
-  }
-  // Without a leader, a vote is the only sign of life, and says nothing about the quorum address in this row.
-  if (member.state === 'answering') {
-    return 'voting, not serving clients';
-  }
-  return since ? `reachable${since}` : 'serving clients';
 }

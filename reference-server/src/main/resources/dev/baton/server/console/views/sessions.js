@@ -1,54 +1,39 @@
 /** Shows the client sessions, grouped by host. */
 
+import { loadSessions } from '../clients.js';
 import { Filter, Table, fieldColumn, html, matching, numberColumn } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { ago, counted, millis, number, word } from '../format.js';
 import { usePage } from '../pages.js';
+import { Missing } from '../relay.js';
 
 const ROWS_MAX = 500;
-const MEMBER_TIMEOUT_MILLIS = 5000;
 
-export const initialState = () => ({ filter: '' });
+/** `list` is the host or session that the `filter` was typed for. */
+export const initialState = () => ({ filter: '', list: '' });
 
-export async function load({ api }) {
-  const [own, ensemble] = await Promise.all([api.read('sessions'), api.readIfPossible('members')]);
-  // Only the member that has a session's connection knows its client, so ask all of them. For Apache ZooKeeper,
-  // `baton console` has already done so, and reports the members that are `missing`.
-  const others = own.missing ? [] : (ensemble?.members ?? []).filter((member) => member.id !== null);
-  const answers = await Promise.all(others.map((member) => sessionsOfMember(api, member)));
-  const byId = new Map();
-  for (const session of [own, ...answers].flatMap((answer) => answer?.sessions ?? [])) {
-    if (!byId.get(session.session_id)?.client) {
-      byId.set(session.session_id, { ...session, host: hostOf(session.client) });
-    }
-  }
-  const missing =
-    own.missing ??
-    others
-      .filter((_, i) => !answers[i])
-      .map((member) => `Incomplete: the clients of member ${member.id} could not be listed.`);
-  return { sessions: [...byId.values()], missing };
-}
-
-/** Returns the sessions of another member, or null if it does not respond in time. */
-function sessionsOfMember(api, member) {
-  const timeout = new Promise((resolve) => {
-    setTimeout(() => resolve(null), MEMBER_TIMEOUT_MILLIS);
-  });
-  return member.reachable ? Promise.race([api.readIfPossible('sessions', { member: member.id }), timeout]) : null;
+export async function load({ api, ensemble, parameters }) {
+  const { byId, missing } = await loadSessions(api, ensemble);
+  const sessions = [...byId.values()].map((session) => ({ ...session, host: hostOf(session.client) }));
+  const list = parameters.session ?? parameters.host ?? '';
+  return { sessions, missing, changes: (state) => (state.list === list ? {} : { list, filter: '' }) };
 }
 
 /** Returns a client's address without the port, or null if no member reports a connection. */
 const hostOf = (client) => (client === null ? null : client.replace(/:\d+$/, ''));
 
 export function View({ sessions, missing }) {
-  const { host } = usePage().parameters;
+  const { parameters } = usePage();
+  const chosen = sessions.find((session) => session.session_id === parameters.session);
+  const host = chosen ? (chosen.host ?? '') : parameters.host;
+  const absence = `Session ${parameters.session} was not found. It may have been closed, or have expired.`;
   const known = number(sessions.filter((session) => session.client).length);
   return html`
     <h1>Sessions</h1>
     <p class="quiet">${counted(sessions.length, 'session')} in the ensemble, ${known} of them with a known client.</p>
-    ${missing.map((text) => html`<p class="notice warning" role="alert">${text}</p>`)}
-    <${host === undefined ? Hosts : SessionsOfHost} host=${host} sessions=${sessions} />`;
+    <${Missing} missing=${missing} />
+    ${parameters.session && !chosen && html`<p class="notice">${absence}</p>`}
+    <${host === undefined ? Hosts : SessionsOfHost} host=${host} sessions=${sessions} chosen=${chosen} />`;
 }
 
 function Hosts({ sessions }) {
@@ -72,14 +57,12 @@ function Hosts({ sessions }) {
   return html`<${Table} rows=${rows} columns=${columns} empty="No clients are connected." />`;
 }
 
-function SessionsOfHost({ host, sessions }) {
+function SessionsOfHost({ host, sessions, chosen }) {
   const { ensemble, state, update } = usePage();
-  const ofHost = sessions.filter((session) => (session.host ?? '') === host);
-  const found = matching(ofHost, state.filter, JSON.stringify);
-  const omitted = found.length - ROWS_MAX;
   const has = (field) => sessions.some((session) => field in session);
-  const button = (session) => html`<${ChangeButton} data-match question=${() => expiry(session)}>Expire…<//>`;
-  const columns = [
+  const button = (session) => html`
+    <${ChangeButton} data-match question=${() => expiry(ensemble, session)}>Expire…<//>`;
+  const facts = [
     fieldColumn('Session', 'session_id'),
     fieldColumn('Client', 'client', (client) => client ?? '–'),
     has('member') && fieldColumn('Member', 'member'),
@@ -88,24 +71,30 @@ function SessionsOfHost({ host, sessions }) {
     has('avg_latency') && numberColumn('Average latency', 'avg_latency', millis),
     numberColumn('Max latency', 'max_latency', millis),
     numberColumn('Ephemeral znodes', 'ephemerals'),
-    ensemble.supports('expire_session') && { title: '', number: true, cell: button },
-  ];
+  ].filter(Boolean);
+  const columns = [...facts, ensemble.supports('expire_session') && { title: '', number: true, cell: button }];
+  // The chosen session comes first, because a long list is cut off.
+  const ofHost = sessions
+    .filter((session) => (session.host ?? '') === host)
+    .sort((a, b) => (b === chosen) - (a === chosen));
+  const found = matching(ofHost, state.filter, (session) => facts.map((column) => column.cell(session)).join(' '));
+  const omitted = found.length - ROWS_MAX;
+  const row = (session) => ({ key: session.session_id, 'aria-current': session === chosen ? 'true' : null });
   return html`
     <p><a href="#/sessions">All hosts</a> / ${host || 'Unknown client'}</p>
     <${Filter} value=${state.filter} changed=${(filter) => update({ filter })} />
-    <${Table} rows=${found.slice(0, ROWS_MAX)} columns=${columns} row=${(session) => ({ key: session.session_id })}
-      empty="No sessions match." />
+    <${Table} rows=${found.slice(0, ROWS_MAX)} columns=${columns} row=${row} empty="No sessions match." />
     ${omitted > 0 && html`<p class="quiet">${number(omitted)} more sessions match the filter.</p>`}`;
 }
 
-function expiry(session) {
+function expiry(ensemble, session) {
   const znodes = counted(session.ephemerals, 'ephemeral znode');
   return {
     title: 'Expire this session?',
     consequences:
       `This deletes its ${znodes}, which releases its locks and removes its registrations.` +
       ' The client must open a new session.',
-    shell: `baton kick ${word(session.session_id)}`,
+    shell: ensemble.shell(`kick ${word(session.session_id)}`),
     command: {
       name: 'expire_session',
       parameters: { id: session.session_id },

@@ -1,29 +1,40 @@
 /** Shows this member's settings, and changes its log levels temporarily. */
 
+import { COMMANDS } from '../api.js';
 import { Filter, Table, breakable, html, matching } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { word } from '../format.js';
 import { usePage } from '../pages.js';
+import { executingMember } from '../relay.js';
 
 const LEVELS = ['DEBUG', 'TRACE', 'INFO', 'WARN', 'ERROR'];
 
 export const initialState = () => ({ filter: '', logger: 'dev.baton', level: 'DEBUG' });
 
 export async function load({ api, ensemble }) {
+  // Behind a load balancer, and after a failover with `baton console`, the next request can reach another member.
+  const member = ensemble.supports('settings') ? executingMember(await ensemble.readIfSupported(api, 'members')) : null;
+  const target = member === null ? {} : { member };
   const [settings, configuration] = await Promise.all([
-    ensemble.readIfSupported(api, 'settings'),
-    api.read('configuration'),
+    ensemble.supports('settings') ? api.readIfPossible('settings', target) : null,
+    api.read('configuration', target),
   ]);
   const main = Object.entries(configuration)
     .filter(([name]) => !['command', 'error'].includes(name))
     .map(([name, value]) => ({ name, value: String(value), source: '', default: '' }));
-  return { settings: settings?.settings ?? main, detailed: settings !== null };
+  return { settings: settings ? withConnectLimit(settings.settings) : main, detailed: settings !== null, target };
 }
 
-export function View({ settings, detailed }) {
+/** The server resolves the other placeholders. It leaves this one, which `baton doctor` compares across releases. */
+function withConnectLimit(settings) {
+  const initLimit = settings.find(({ name }) => name === 'initLimit');
+  const inherits = ({ name, value }) => name === 'connectToLearnerMasterLimit' && value === '0';
+  return settings.map((setting) => (inherits(setting) ? { ...setting, value: initLimit.value } : setting));
+}
+
+export function View({ settings, detailed, target }) {
   const { ensemble, state, update } = usePage();
-  const named = matching(settings, state.filter, (setting) => setting.name);
-  const shown = named.length > 0 ? named : matching(settings, state.filter, JSON.stringify);
+  const shown = matching(settings, state.filter, (one) => [one.name, one.value, one.source, one.default].join(' '));
   const columns = [
     { title: 'Setting', cell: (setting) => html`<${Name} setting=${setting} />`, sort: (setting) => setting.name },
     {
@@ -36,10 +47,11 @@ export function View({ settings, detailed }) {
   ];
   return html`
     <h1>Settings</h1>
+    ${'member' in target && html`<p class="quiet">These are the settings of member ${target.member}.</p>`}
     ${!detailed && html`<p class="quiet">The server reports only its main settings.</p>`}
     <${Filter} value=${state.filter} changed=${(filter) => update({ filter })} />
     <${Table} rows=${shown} columns=${columns} row=${({ name }) => ({ key: name })} empty="No settings match." />
-    ${ensemble.supports('log_level') && html`<${LogLevelForm} />`}`;
+    ${ensemble.supports('log_level') && html`<${LogLevelForm} target=${target} />`}`;
 }
 
 function Name({ setting: { name, description } }) {
@@ -51,8 +63,8 @@ function Name({ setting: { name, description } }) {
 
 const Value = ({ text, quiet }) => html`<span class=${quiet ? 'quiet' : null}>${breakable(text)}</span>`;
 
-function LogLevelForm() {
-  const { state, update } = usePage();
+function LogLevelForm({ target }) {
+  const { ensemble, state, update } = usePage();
   const { logger, level } = state;
   const edit = (field) => (event) => update({ [field]: event.target.value });
   return html`
@@ -63,16 +75,20 @@ function LogLevelForm() {
       <select aria-label="Level" value=${level} onChange=${edit('level')}>
         ${LEVELS.map((one) => html`<option>${one}</option>`)}
       </select>
-      <${ChangeButton} question=${() => levelChange(logger, level)}>Change…<//>
+      <${ChangeButton} question=${() => levelChange(ensemble, { logger, level, ...target })}>Change…<//>
     </div>`;
 }
 
-function levelChange(logger, level) {
-  const url = `http://localhost:8080/commands/log_level?${new URLSearchParams({ logger, level })}`;
+function levelChange(ensemble, parameters) {
+  const { logger, level, member } = parameters;
+  const { admin_url: adminUrl } = ensemble.about;
+  const commands = adminUrl ? `${adminUrl}/commands` : new URL(COMMANDS, location.href);
+  const url = `${commands}/log_level?${new URLSearchParams(parameters)}`;
+  const place = member === undefined ? '' : ` on member ${member}`;
   return {
     title: 'Change the log level?',
-    consequences: `${logger} will log at ${level} for ten minutes. DEBUG and TRACE can produce a lot of output.`,
+    consequences: `${logger} will log at ${level}${place} for ten minutes. DEBUG and TRACE can produce a lot of output.`,
     shell: `curl -X POST -H 'Authorization: digest USER:PASSWORD' ${word(url)}`,
-    command: { name: 'log_level', parameters: { logger, level } },
+    command: { name: 'log_level', parameters },
   };
 }

@@ -3,9 +3,10 @@
 import { useMemo } from '../lib/hooks.js';
 import { createRef } from '../lib/preact.js';
 import { CommandError } from '../api.js';
+import { sessionLink } from '../clients.js';
 import { Command, Facts, html, when } from '../components.js';
-import { Actions, ChangeCommands } from '../editor.js';
-import { bytes, decoded, formsOf, number, word } from '../format.js';
+import { Actions, ChangeCommands, TrailingBreak } from '../editor.js';
+import { bytes, decoded, formsOf, number, parentPath, word } from '../format.js';
 import { History, loadHistory } from '../history.js';
 import { Failure } from '../identity.js';
 import { useOperator } from '../operator.js';
@@ -33,9 +34,11 @@ export async function load({ api, ensemble, parameters, state }) {
   const path = lineage(parameters.path ?? '/').at(-1);
   const [znode, applyToTree] = await Promise.all([loadZnode(api, path), loadTree(api, path, state)]);
   const wantsHistory = parameters.history !== undefined && !znode.error && ensemble.supports('history');
-  const history = wantsHistory ? await loadHistory(api, znode, state.lastHistory) : null;
+  const history = wantsHistory ? await loadHistory(api, ensemble, znode, state.lastHistory) : null;
+  const isOrphan = Boolean(history && znode.missing && (await loadZnode(api, parentPath(path))).missing);
   const lastHistory = history?.versions ? history : state.lastHistory;
-  return { znode, history, changes: ({ tree }) => ({ tree: applyToTree(tree), revealed: path, lastHistory }) };
+  const changes = ({ tree }) => ({ tree: applyToTree(tree), revealed: path, lastHistory });
+  return { znode, history: history && { ...history, isOrphan }, changes };
 }
 
 async function loadZnode(api, path) {
@@ -112,7 +115,8 @@ function Breadcrumbs({ path }) {
 }
 
 function Znode({ znode }) {
-  const canWrite = usePage().ensemble.supports('write_znode');
+  const { ensemble } = usePage();
+  const canWrite = ensemble.supports('write_znode');
   if (znode.error) {
     return html`<${Failure} error=${znode.error} />`;
   }
@@ -122,8 +126,9 @@ function Znode({ znode }) {
   return html`
     ${canWrite && html`<${Actions} znode=${znode} select=${goTo} />`}
     <${Data} znode=${znode} />
+    <${TrailingBreak} znode=${znode} />
     <${Facts} pairs=${factsOf(znode)} />
-    <${Command} text="baton get -s ${word(znode.path)}" />
+    <${Command} text=${ensemble.shell(`get -s ${word(znode.path)}`)} />
     ${!canWrite && html`<${ChangeCommands} znode=${znode} />`}`;
 }
 
@@ -148,11 +153,12 @@ function Data({ znode }) {
 function factsOf(znode) {
   const modified = html`${when(znode.modified)} · version ${znode.version} · zxid ${znode.modified_zxid}`;
   const created = html`${when(znode.created)} · zxid ${znode.created_zxid}`;
+  const owner = html`<a href=${sessionLink(znode.session_id)}>session ${znode.session_id}</a>`;
   return [
     ['Modified', znode.modified === 0 ? 'never' : modified],
     ['Created', znode.created === 0 ? 'with the ensemble' : created],
     ['Children', `${number(znode.child_count)} · last changed at zxid ${znode.children_zxid}`],
-    ['Ephemeral', znode.session_id ? `yes, owned by session ${znode.session_id}` : 'no'],
+    ['Ephemeral', znode.session_id ? html`yes, owned by ${owner}` : 'no'],
     ['ACL', znode.acl.map((entry) => html`<${AclEntry} entry=${entry} />`)],
   ];
 }
@@ -162,10 +168,11 @@ function AclEntry({ entry: { scheme, id, perms } }) {
   return html`<div>${scheme}:${id} can ${granted.join(', ')}</div>`;
 }
 
-function HistoryOrLink({ znode: { path, error }, history }) {
+function HistoryOrLink({ znode, history }) {
+  const { path, error } = znode;
   const { ensemble, parameters } = usePage();
   if (history) {
-    return html`<${History} history=${history} path=${path} chosen=${parameters.history} />`;
+    return html`<${History} history=${history} znode=${znode} chosen=${parameters.history} />`;
   }
   return ensemble.supports('history') && !error && html`<p><a href="${treeLink(path)}&history">Show history</a></p>`;
 }

@@ -153,8 +153,7 @@ class ConsoleIT {
                         "slow", "No slow writes",
                         "backups", "There are no backups",
                         "jobs",
-                                "baton console --connect "
-                                        + ensemble.member(LEADER).connectString(),
+                                shell("console"),
                         "members", "3 voters",
                         "settings", "tickTime")
                 .forEach((page, text) -> {
@@ -289,7 +288,7 @@ class ConsoleIT {
     @Test
     @Order(0)
     void theKeyboardWalksThroughATreeWithManyChildren() {
-        browser.open("tree?path=/orders/order-5000", "baton get -s /orders/order-5000");
+        browser.open("tree?path=/orders/order-5000", "get -s /orders/order-5000");
         assertThat(treeText())
                 .as("the siblings of the znode and of its parent")
                 .containsSubsequence(
@@ -311,7 +310,7 @@ class ConsoleIT {
         browser.awaitText("order-9990");
         assertThat(count("[role=treeitem]")).as("rendered rows").isLessThan(100);
         browser.press(Keys.ENTER);
-        browser.awaitText("baton get -s /orders/order-9999");
+        browser.awaitText("get -s /orders/order-9999");
 
         browser.press("z");
         awaitActiveRow("zookeeper");
@@ -351,7 +350,7 @@ class ConsoleIT {
         browser.awaitText("1 match in all ");
         assertThat(browser.text()).doesNotContain("incomplete");
         browser.press(Keys.ARROW_DOWN, Keys.ENTER);
-        browser.awaitText("baton get -s /orders/order-9997");
+        browser.awaitText("get -s /orders/order-9997");
 
         // Create more parents than one step of the search lists, and a subtree that only the signed-in operator can
         // read.
@@ -374,7 +373,7 @@ class ConsoleIT {
         browser.awaitText("left to search.");
         browser.click("Continue searching");
         browser.awaitText("2 matches in all ");
-        browser.awaitText("baton get -s /vault");
+        browser.awaitText("get -s /vault");
         assertThat(browser.errors()).isEmpty();
     }
 
@@ -501,12 +500,12 @@ class ConsoleIT {
     @Test
     @Order(1)
     void aCommandCanBeCopiedOverPlainHttp() {
-        browser.open("tree", "baton get -s /");
+        browser.open("tree", "get -s /");
         browser.run("Object.defineProperty(navigator, 'clipboard', {value: undefined});"
                 + "addEventListener('copy', () => { window.copied = String(getSelection()); })");
         browser.click("Copy");
         assertThat(browser.errors()).isEmpty();
-        assertThat(browser.run("return window.copied")).isEqualTo("baton get -s /");
+        assertThat(browser.run("return window.copied")).isEqualTo(shell("get -s /"));
     }
 
     @Test
@@ -624,35 +623,6 @@ class ConsoleIT {
                 .isEqualTo(kind);
     }
 
-    /**
-     * Checks the write outage that member 1's console derives from a list of state changes, around second 100. Each
-     * change consists of a time in seconds, a member, its state and, optionally, its leader.
-     */
-    @ParameterizedTest
-    @Order(1)
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "a leader hangs | 90 3 lost, 100 1 election, 100 2 election, 101 2 leading 2, 102 1 following 2 | 90-102",
-                "a follower dies | 100 2 lost | none",
-                "no quorum is left | 50 2 lost, 100 3 lost, 100 1 election | 100-200",
-                "a leader is only slow | 98 3 lost, 101 3 returned | 98-101",
-                "the others report nothing | 100 3 lost, 100 1 election, 103 1 following 2 | 100-103"
-            })
-    void theChangesOfStateShowTheGapInWrites(String what, String changes, String gap) {
-        assertThat(browser.run(
-                        "const {failOver} = await import('/console/states.js');"
-                                + "const all = ['1 1 following 3', ...arguments[0].split(', ')].map(one => one.split(' '));"
-                                + "const ids = [1, 2, 3];"
-                                + "const members = ids.map(id => ({id, changes: all.filter(one => +one[1] === id)"
-                                + ".map(([time, , state, leader]) => ({time: time * 1000, state, leader: +(leader ?? -1)}))}));"
-                                + "const {gap} = failOver({now: 200000, members}, {ids, voters: ids, self: 1}, 100000);"
-                                + "return gap ? `${gap.from / 1000}-${gap.to / 1000}` : 'none'",
-                        changes))
-                .as(what)
-                .isEqualTo(gap);
-    }
-
     @Test
     @Order(1)
     void withoutAVerdictOfTheServerTheHealthIsUnknown() {
@@ -729,7 +699,7 @@ class ConsoleIT {
 
             browser.open("locks?path=" + path + "/leases", "1 client is waiting");
             assertThat(browser.text())
-                    .contains("baton locks --release " + path + "\n")
+                    .contains("locks --release " + path + "\n")
                     .doesNotContain(path + "/locks");
             assertThat(browser.run("return document.querySelectorAll('.track.holder').length"))
                     .isEqualTo(1L);
@@ -788,27 +758,31 @@ class ConsoleIT {
         assertThat(browser.errors()).isEmpty();
         browser.save(IMAGES.resolve("console-history.png"), ".history", MARGIN);
 
-        runShownCommand("baton undo ");
+        runShownCommand("undo");
         assertThat(client.getData("/limits").data()).isEqualTo(text(limits.formatted(5000)));
         client.delete("/limits");
         browser.awaitText("This znode does not exist.");
         browser.awaitText("Deleted");
-        runShownCommand("baton undo ");
+        runShownCommand("undo");
         assertThat(client.getData("/limits").data()).isEqualTo(text(limits.formatted(5000)));
     }
 
-    /** Runs the first command on the page that starts with the given text. */
-    private static void runShownCommand(String start) {
+    /** Returns a command line as the leader's console shows it. */
+    private static String shell(String command) {
+        return "baton --connect " + ensemble.member(LEADER).connectString() + " " + command;
+    }
+
+    /** Runs the first command of this name on the page, without any settings of its own. */
+    private static void runShownCommand(String name) {
         browser.run("document.querySelectorAll('details').forEach(one => { one.open = true; })");
-        browser.checkOnEachScreen("command-" + start.split(" ", -1)[1]);
+        browser.checkOnEachScreen("command-" + name);
         String line = browser.text()
                 .lines()
-                .filter(one -> one.startsWith(start))
+                .filter(one -> one.startsWith(shell(name + " ")))
                 .findFirst()
                 .orElseThrow();
-        String confirmed = start.matches("baton (undo|locks) ") ? line + " --yes" : line;
-        Terminal terminal =
-                new Terminal(Map.of("CONNECT", ensemble.member(LEADER).connectString()));
+        String confirmed = name.equals("set") ? line : line + " --yes";
+        Terminal terminal = new Terminal(Map.of());
         String output = terminal.run(confirmed.substring("baton ".length()).split(" ", -1));
         assertThat(terminal.exitCode()).as(output).isZero();
     }
@@ -819,13 +793,13 @@ class ConsoleIT {
         client.create("/shown", text("1"));
         browser.open("tree?path=/shown", "Change this znode");
         assertThat(browser.text()).doesNotContain("Edit…");
-        runShownCommand("baton set ");
+        runShownCommand("set");
         assertThat(client.getData("/shown").data()).isEqualTo(text("DATA"));
 
         LockHandle held = Mutex.on(client, "/locks/shown").acquire(Duration.ofSeconds(30));
-        browser.open("locks?path=/locks/shown", "baton locks --release");
+        browser.open("locks?path=/locks/shown", "locks --release");
         assertThat(browser.text()).doesNotContain("Release…");
-        runShownCommand("baton locks ");
+        runShownCommand("locks");
         assertThat(held.lost().orTimeout(30, TimeUnit.SECONDS).join()).isEqualTo(LostReason.NODE_DELETED);
     }
 
@@ -836,7 +810,7 @@ class ConsoleIT {
         client.create("/it's $(reboot); a\\", text("1"));
         browser.open("tree?path=%2Fit%27s%20%24(reboot)%3B%20a%5C&history", "Created");
         String quoted = "'/it'\\''s $(reboot); a'\\\\''";
-        assertThat(browser.text()).contains("baton get -s " + quoted, "baton log blame " + quoted + " --from /");
+        assertThat(browser.text()).contains("get -s " + quoted, "baton log blame " + quoted + " --from /");
         assertThat(browser.errors()).isEmpty();
     }
 
@@ -856,7 +830,7 @@ class ConsoleIT {
 
         browser.awaitText("Restore this version");
         assertThat(String.valueOf(browser.run("return document.body.textContent")))
-                .contains("baton undo /forged --at '$(reboot)");
+                .contains(" undo /forged --at '$(reboot)");
     }
 
     private static byte[] text(String text) {

@@ -39,6 +39,7 @@ final class TreeEditing {
         other.create(PATH, limits(3), CreateOptions.DEFAULT.withAcl(ACL));
         browser.click("Save " + PATH);
         browser.awaitText("Another client has changed " + PATH + " in the meantime.");
+        assertThat(browser.text()).contains("Saving again overwrites that change.");
         browser.awaitText("−   \"limit\": 3,\n+   \"limit\": 2,");
         assertThat(dataOf(other, PATH)).isEqualTo(limits(3));
         browser.checkOnEachScreen("edit-conflict");
@@ -53,7 +54,7 @@ final class TreeEditing {
         assertThat(dataOf(other, child)).asString().isEqualTo("first");
         assertThat(other.getAcl(child).acl()).containsExactlyInAnyOrderElementsOf(ACL);
 
-        browser.awaitText("baton get -s '" + child);
+        browser.awaitText("get -s '" + child);
         browser.click("Delete…");
         other.setData(child, "second".getBytes(UTF_8));
         browser.click("Delete " + child);
