@@ -6,7 +6,10 @@ import { h } from './lib/preact.js';
 import { ago, clock, duration, isTime, number, time } from './format.js';
 import { usePage } from './pages.js';
 
-/** Turns a template into elements. It drops whitespace that contains a line break, so do not wrap within a sentence. */
+/**
+ * Turns a template into elements. It drops whitespace that contains a line break, so do not wrap within a sentence.
+ * @type {(strings: TemplateStringsArray, ...values: unknown[]) => unknown}
+ */
 export const html = htm.bind(h);
 
 /** A server's clock can be slightly ahead of the browser's. */

@@ -12,12 +12,12 @@ import { duration } from './format.js';
  * @property {string} [state]
  * @property {string | null} [problem]
  * @property {string[] | null} [conditions]
- * @property {number} [since_millis]
+ * @property {number | null} [since_millis]
  */
 
 /** @param {{member: Member}} properties */
 export function MemberState({ member }) {
-  const since = member.since_millis === undefined ? '' : ` for ${duration(Math.max(0, member.since_millis))}`;
+  const since = typeof member.since_millis === 'number' ? ` for ${duration(Math.max(0, member.since_millis))}` : '';
   if (member.reachable === null) {
     return html`<span class="quiet" title=${member.problem}>unknown</span>`;
   }

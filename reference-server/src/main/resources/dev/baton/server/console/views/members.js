@@ -39,7 +39,7 @@ export async function load({ api, ensemble }) {
       presence,
       role: id === members.leader && presence.reachable ? 'leader' : null,
       // An Apache ZooKeeper member can become the leader only through an election.
-      canLead: ensemble.supports('move_leader') && !presence.version?.startsWith('zookeeper'),
+      canLead: ensemble.supports('move_leader') && !presence.probe?.version?.startsWith('zookeeper'),
       quorum: member.server_addresses.join(', '),
       election: member.election_addresses.join(', '),
       clients: member.client_address,

@@ -120,12 +120,13 @@ function memberRows({ monitor, members, trends, serving }) {
       ]),
     ),
     ...member,
+    ...member.probe,
   }));
   const rows = members?.self === null ? others : [ownRow(monitor, members, trends, serving), ...others];
   return rows
     .map((member) => ({
-      lag_transactions: leaderSample?.lag_transactions[member.id],
       ...member,
+      lag_transactions: member.lag_transactions ?? leaderSample?.lag_transactions[member.id],
       label: members ? (member.id ?? '–') : '–',
     }))
     .sort((a, b) => a.id - b.id);

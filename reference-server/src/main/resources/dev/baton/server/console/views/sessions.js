@@ -59,7 +59,7 @@ function Hosts({ sessions }) {
 
 function SessionsOfHost({ host, sessions, chosen }) {
   const { ensemble, state, update } = usePage();
-  const has = (field) => sessions.some((session) => field in session);
+  const has = (field) => sessions.some((session) => (session[field] ?? null) !== null);
   const button = (session) => html`
     <${ChangeButton} data-match question=${() => expiry(ensemble, session)}>Expire…<//>`;
   const facts = [
