@@ -246,7 +246,7 @@ class ConsoleEnsembleIT {
         assertThat(browser.text()).contains("8080↵", "ends with a line break", " -- /port 8080\n");
 
         browser.at(console.url()).open("tree?path=/port", "8080↵");
-        browser.signIn();
+        signInAsSuperUser();
         browser.awaitText("8080↵");
         browser.click("Remove the line break…");
         browser.awaitText("− 8080↵\n+ 8080");
