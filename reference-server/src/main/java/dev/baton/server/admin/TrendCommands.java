@@ -51,7 +51,9 @@ final class TrendCommands {
                 .with(
                         "changes",
                         member.changes().stream().map(TrendCommands::change).toList())
-                .with("unseen", member.unseen().stream().map(TrendCommands::period).toList());
+                .with(
+                        "unseen",
+                        member.unseen().stream().map(TrendCommands::period).toList());
     }
 
     private static JsonObject period(Trends.Period period) {

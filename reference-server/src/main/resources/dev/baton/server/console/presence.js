@@ -17,7 +17,9 @@ import { duration } from './format.js';
 
 /** @param {{member: Member}} properties */
 export function MemberState({ member }) {
-  const since = typeof member.since_millis === 'number' ? ` for ${duration(Math.max(0, member.since_millis))}` : '';
+  // The server counts only from its own last role change, and the state may be older.
+  const millis = member.since_millis;
+  const since = typeof millis === 'number' ? ` for at least ${duration(Math.max(0, millis))}` : '';
   if (member.reachable === null) {
     return html`<span class="quiet" title=${member.problem}>unknown</span>`;
   }

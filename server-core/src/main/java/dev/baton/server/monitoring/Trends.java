@@ -293,7 +293,10 @@ public final class Trends {
             }
             samples.sort(Comparator.comparingLong(Sample::wallMillis));
             List<StateChange> changes = List.copyOf(entries.changes.values());
-            all.add(id == self ? new Member(id, samples, changes, List.copyOf(unseen)) : new Member(id, samples, changes));
+            all.add(
+                    id == self
+                            ? new Member(id, samples, changes, List.copyOf(unseen))
+                            : new Member(id, samples, changes));
         });
         return all;
     }

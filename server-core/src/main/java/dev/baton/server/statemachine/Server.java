@@ -6,7 +6,6 @@ import dev.baton.server.health.Limit;
 import dev.baton.server.monitoring.ServerEvents;
 import dev.baton.server.monitoring.ServerMonitor;
 import dev.baton.server.monitoring.Trends;
-import dev.baton.server.monitoring.Trends;
 import dev.baton.server.stats.ServerMode;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.tree.DataTree;

@@ -232,7 +232,13 @@ final class Browser implements AutoCloseable {
         fill("input[type=password]", "secret");
         run("document.querySelector('dialog input[type=checkbox]').click()");
         type("input[type=password]", Keys.ENTER.toString());
-        awaitText("Changes enabled");
+        awaitSignIn("Changes enabled");
+    }
+
+    /** Waits until the header shows a status, and the page has loaded again with the new credentials. */
+    void awaitSignIn(String status) {
+        awaitText(status);
+        run("while (!document.querySelector('main h1')) await new Promise(next => setTimeout(next, 10))");
     }
 
     /** Replaces the text of a field. */

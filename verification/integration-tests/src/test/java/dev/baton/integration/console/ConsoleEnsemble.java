@@ -44,7 +44,8 @@ record ConsoleEnsemble(EnsembleUnderTest members, List<Integer> adminPorts) impl
     /** Starts {@code baton console} with the addresses of one member. */
     LocalConsole localConsole(int member) {
         return new LocalConsole(
-                new Terminal(Map.of("CONNECT", members.member(member).connectString(), "ADMIN", url(member))), "orders");
+                new Terminal(Map.of("CONNECT", members.member(member).connectString(), "ADMIN", url(member))),
+                "orders");
     }
 
     @Override

@@ -51,7 +51,8 @@ class ConsoleEnsembleIT {
         ensemble = ConsoleEnsemble.start(
                 settings -> settings.withoutConfig("minSessionTimeout").withoutConfig("maxSessionTimeout"));
         viewer = ensemble.follower();
-        client = BatonClient.connect(ensemble.members().member(ensemble.leader()).connectString());
+        client =
+                BatonClient.connect(ensemble.members().member(ensemble.leader()).connectString());
         browser = new Browser(ensemble.url(viewer));
         console = ensemble.localConsole(viewer);
     }
@@ -117,7 +118,10 @@ class ConsoleEnsembleIT {
 
     @Test
     void signingOutAlsoClearsOtherPagesButKeepsWhatWasTyped() {
-        client.transaction().create("/vault", null).create("/vault/key-of-ann", null).commit();
+        client.transaction()
+                .create("/vault", null)
+                .create("/vault/key-of-ann", null)
+                .commit();
         client.setAcl("/vault", PRIVATE, BatonClient.ANY_VERSION);
         browser.open("tree", "Modified");
         signInAsSuperUser();
@@ -187,9 +191,14 @@ class ConsoleEnsembleIT {
         assertThat(browser.text()).doesNotContain(RESTORE);
         client.delete("/worker");
         browser.awaitText("Deleted");
-        assertThat(browser.text()).contains("Ephemeral znodes cannot be restored.").doesNotContain(RESTORE);
+        assertThat(browser.text())
+                .contains("Ephemeral znodes cannot be restored.")
+                .doesNotContain(RESTORE);
 
-        client.transaction().create("/app", null).create("/app/limit", text("5")).commit();
+        client.transaction()
+                .create("/app", null)
+                .create("/app/limit", text("5"))
+                .commit();
         client.transaction().delete("/app/limit").delete("/app").commit();
         browser.open("tree?path=/app/limit&history", "Deleted");
         assertThat(browser.text()).contains("Restore /app first").doesNotContain(RESTORE);
@@ -275,7 +284,8 @@ class ConsoleEnsembleIT {
     @Test
     void theHistoryLinksToASessionOfAnotherMember() {
         int other = ConsoleEnsemble.third(viewer, ensemble.leader());
-        try (BatonClient author = BatonClient.connect(ensemble.members().member(other).connectString())) {
+        try (BatonClient author =
+                BatonClient.connect(ensemble.members().member(other).connectString())) {
             author.create("/authored", text("1"));
             for (Browser one : bothConsoles()) {
                 one.open("tree?path=/authored&history", "Created");

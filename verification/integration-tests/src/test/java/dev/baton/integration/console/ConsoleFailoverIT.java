@@ -52,7 +52,8 @@ class ConsoleFailoverIT {
         Optional<Double> seconds() {
             Matcher outage = OUTAGE.matcher(caption);
             return outage.find()
-                    ? Optional.of(Double.parseDouble(outage.group(1)) / (outage.group(2).equals("ms") ? 1000 : 1))
+                    ? Optional.of(Double.parseDouble(outage.group(1))
+                            / (outage.group(2).equals("ms") ? 1000 : 1))
                     : Optional.empty();
         }
     }
@@ -107,6 +108,7 @@ class ConsoleFailoverIT {
         double outage = longestOf(ofSurvivor);
         assertThat(outage).isBetween(shortest - TOLERANCE_SECONDS, longest + TOLERANCE_SECONDS);
         List<Diagram> ofLeader = diagramsOf(leader);
+        browser.run("document.querySelector('.failover').scrollIntoView()");
         browser.checkOnEachScreen("fail-over-unknown");
         assertThat(ofLeader).anyMatch(diagram -> diagram.caption().contains(UNKNOWN));
         assertRightOrNone(ofLeader, outage);
@@ -200,9 +202,7 @@ class ConsoleFailoverIT {
                 const {gap, seen, tracks} = failOver({now: 200000, members}, {ids, voters: ids, self: 1}, 100000);
                 const states = tracks[1].parts.map(part => part.state).filter((state, i, list) => state !== list[i - 1]);
                 return [gap ? `${gap.from / 1000}-${gap.to / 1000}` : seen === false ? 'unknown' : 'none', states.join(' ')];
-                """, changes, unseen))
-                .as(what)
-                .isEqualTo(List.of(gap, track));
+                """, changes, unseen)).as(what).isEqualTo(List.of(gap, track));
     }
 
     private static String topologyOf(int member) {

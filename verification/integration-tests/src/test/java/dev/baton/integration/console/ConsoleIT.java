@@ -152,8 +152,7 @@ class ConsoleIT {
                         "tree", "Modified\nnever",
                         "slow", "No slow writes",
                         "backups", "There are no backups",
-                        "jobs",
-                                shell("console"),
+                        "jobs", shell("console"),
                         "members", "3 voters",
                         "settings", "tickTime")
                 .forEach((page, text) -> {
@@ -456,7 +455,7 @@ class ConsoleIT {
     @Order(1)
     @CsvSource(
             delimiter = '|',
-            value = {"{}", "{\"locks\": [], \"participants_left\": {\"toString\": 0}}"})
+            value = {"{\"locks\": 1}", "{\"locks\": [], \"participants_left\": {\"toString\": 0}}"})
     void aPageThatCannotBeShownSaysSoAndKeepsRefreshing(String response) {
         browser.open("locks", "Locks and leaders");
         browser.run(
@@ -699,7 +698,7 @@ class ConsoleIT {
 
             browser.open("locks?path=" + path + "/leases", "1 client is waiting");
             assertThat(browser.text())
-                    .contains("locks --release " + path + "\n")
+                    .contains(shell("delete " + path + "/leases/"))
                     .doesNotContain(path + "/locks");
             assertThat(browser.run("return document.querySelectorAll('.track.holder').length"))
                     .isEqualTo(1L);
@@ -781,7 +780,7 @@ class ConsoleIT {
                 .filter(one -> one.startsWith(shell(name + " ")))
                 .findFirst()
                 .orElseThrow();
-        String confirmed = name.equals("set") ? line : line + " --yes";
+        String confirmed = name.equals("undo") ? line + " --yes" : line;
         Terminal terminal = new Terminal(Map.of());
         String output = terminal.run(confirmed.substring("baton ".length()).split(" ", -1));
         assertThat(terminal.exitCode()).as(output).isZero();
@@ -797,9 +796,9 @@ class ConsoleIT {
         assertThat(client.getData("/shown").data()).isEqualTo(text("DATA"));
 
         LockHandle held = Mutex.on(client, "/locks/shown").acquire(Duration.ofSeconds(30));
-        browser.open("locks?path=/locks/shown", "locks --release");
+        browser.open("locks?path=/locks/shown", "To remove a holder");
         assertThat(browser.text()).doesNotContain("Release…");
-        runShownCommand("locks");
+        runShownCommand("delete");
         assertThat(held.lost().orTimeout(30, TimeUnit.SECONDS).join()).isEqualTo(LostReason.NODE_DELETED);
     }
 
@@ -954,7 +953,7 @@ class ConsoleIT {
                 browser.type("input[type=password]", "secret" + Keys.ENTER);
                 browser.awaitText("Continue unverified");
                 browser.click("Continue unverified");
-                browser.awaitText("Unverified user");
+                browser.awaitSignIn("Unverified user");
                 browser.clickInRow(path, "Release…");
                 local.click("Release " + path);
                 local.awaitText("Done.");
