@@ -140,7 +140,10 @@ function knownParts(track, gap, own, unseen) {
     const isOutdated = (part) => !ABSENT.includes(part.state) && overlapOf(part, election) > SKEW_MILLIS;
     parts = overlay(parts, election, 'unknown', isOutdated);
   }
-  return unseen.reduce((known, period) => overlay(known, period, 'unknown', () => true), parts);
+  parts = unseen.reduce((known, period) => overlay(known, period, 'unknown', () => true), parts);
+  // Adjacent unknown parts become one.
+  const starts = parts.filter((part, i) => part.state !== 'unknown' || parts[i - 1]?.state !== 'unknown');
+  return starts.map((part, i) => ({ ...part, to: starts[i + 1]?.from ?? parts.at(-1).to }));
 }
 
 /**

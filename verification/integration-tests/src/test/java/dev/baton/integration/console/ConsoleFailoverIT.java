@@ -200,7 +200,7 @@ class ConsoleFailoverIT {
                 const [from, to] = arguments[1].split('-').map(time => time * 1000);
                 members[0].unseen = [{from, to}];
                 const {gap, seen, tracks} = failOver({now: 200000, members}, {ids, voters: ids, self: 1}, 100000);
-                const states = tracks[1].parts.map(part => part.state).filter((state, i, list) => state !== list[i - 1]);
+                const states = tracks[1].parts.map(part => part.state);
                 return [gap ? `${gap.from / 1000}-${gap.to / 1000}` : seen === false ? 'unknown' : 'none', states.join(' ')];
                 """, changes, unseen)).as(what).isEqualTo(List.of(gap, track));
     }
