@@ -177,7 +177,10 @@ export function failOver(trends, { ids, voters, self: serving }, moment) {
   const visible = (id) => {
     const track = tracks.get(id) ?? [];
     const whole = [{ state: 'unknown', from: 0, to: track[0]?.from ?? end }, ...track];
-    return knownParts(whole, gap, own, unseen).filter((part) => part.to > begin && part.from < end);
+    // After a local gap, the leader may also have been re-elected, and its report may still be on its way.
+    const isStale = (part) => part.state === 'following' && part.from < nearest.from;
+    const current = nearest?.local ? overlay(whole, { from: nearest.from, to: trends.now }, 'unknown', isStale) : whole;
+    return knownParts(current, gap, own, unseen).filter((part) => part.to > begin && part.from < end);
   };
   return { self, seen, gap, from, begin, end, tracks: ids.map((id) => ({ id, parts: visible(id) })) };
 }

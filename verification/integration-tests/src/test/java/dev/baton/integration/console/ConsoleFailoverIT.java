@@ -104,7 +104,11 @@ class ConsoleFailoverIT {
         ensemble.members().restart(leader);
         double longest = secondsSince(begin);
 
-        List<Diagram> ofSurvivor = diagramsOf(survivor);
+        // The new leader sends its history with its first ping.
+        List<Diagram> ofSurvivor = await().atMost(Duration.ofSeconds(60))
+                .until(
+                        () -> diagramsOf(survivor),
+                        all -> all.stream().allMatch(one -> one.seconds().isPresent()));
         double outage = longestOf(ofSurvivor);
         assertThat(outage).isBetween(shortest - TOLERANCE_SECONDS, longest + TOLERANCE_SECONDS);
         List<Diagram> ofLeader = diagramsOf(leader);
@@ -183,7 +187,7 @@ class ConsoleFailoverIT {
             a leader is only slow | 0-0 | 98 3 lost, 101 3 returned | 98-101 | following stalled following
             a new leader reports nothing | 0-0 | 100 3 lost, 100 1 election, 103 1 following 2 | 100-103 | following unknown leading
             two die and one returns | 0-0 | 62 3 lost, 62 1 election, 97 3 election, 100 3 leading 3, 100 1 following 3 | 62-100 | following unknown
-            this member is cut off | 0-0 | 90 3 lost, 92 1 election, 100 1 following 3 | unknown | unknown following
+            this member is cut off | 0-0 | 90 3 lost, 92 1 election, 100 1 following 3 | unknown | unknown
             this member restarts | 0-97 | 62 3 election, 97 1 election, 100 3 leading 3, 100 1 following 3 | unknown | unknown
             it has restarted earlier | 0-50 | 50 1 election, 51 1 following 3, 98 3 lost, 101 3 returned | 98-101 | following stalled following
             it is paused | 80-100 | 82 2 election, 100 3 lost, 100 1 election, 101 2 leading 2, 101 1 following 2 | unknown | unknown election leading
