@@ -42,7 +42,7 @@ final class AboutCommand {
         }
         String name = firstValue(context, NAME_OPTIONS);
         return new About(
-                name, hosts, connect, secure, null, null, context.info().serverId(), unsupported);
+                name, hosts, connect, secure, null, null, unsupported);
     }
 
     /** Returns the host on which this server accepts clients. */

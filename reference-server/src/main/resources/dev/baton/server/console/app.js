@@ -117,7 +117,7 @@ function Footer({ ensemble, loaded, pages }) {
   const keys = `Press 1 to ${Math.min(SHORTCUTS, pages.length)} to switch pages, and / to search or filter.`;
   return html`
     <footer>
-      ${!ensemble.supports('jobs') && html`<${LocalConsoleHint} ensemble=${ensemble} />`}
+      ${ensemble.isOfServer && html`<${LocalConsoleHint} ensemble=${ensemble} />`}
       Updated at ${clock(loaded)} · ${keys}
     </footer>`;
 }

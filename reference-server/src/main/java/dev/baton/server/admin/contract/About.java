@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param tls whether that needs {@code --tls}
  * @param admin the value for {@code --admin}, or null if a command needs none
  * @param adminUrl the admin port to which {@code baton console} forwards commands; null in a server's own console
- * @param serverId the member that executes the console's admin commands, or null if that is unknown
  * @param unsupported the commands that this console cannot run
  */
 public record About(
@@ -21,5 +20,4 @@ public record About(
         boolean tls,
         @Nullable String admin,
         @Nullable String adminUrl,
-        @Nullable Long serverId,
         List<String> unsupported) {}

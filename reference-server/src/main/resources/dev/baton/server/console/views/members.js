@@ -78,6 +78,6 @@ function LeadButton({ member }) {
 const transfer = (ensemble, member) => ({
   title: `Make member ${member.id} the leader?`,
   consequences: 'Writes pause briefly. Clients keep their sessions, and no acknowledged write is lost.',
-  shell: ensemble.shell(`leader move ${word(member.id)}`),
+  shell: ensemble.adminShell(`leader move ${word(member.id)}`),
   command: { name: 'move_leader', parameters: { to: member.id } },
 });

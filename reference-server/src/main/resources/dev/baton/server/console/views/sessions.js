@@ -94,7 +94,7 @@ function expiry(ensemble, session) {
     consequences:
       `This deletes its ${znodes}, which releases its locks and removes its registrations.` +
       ' The client must open a new session.',
-    shell: ensemble.shell(`kick ${word(session.session_id)}`),
+    shell: ensemble.adminShell(`kick ${word(session.session_id)}`),
     command: {
       name: 'expire_session',
       parameters: { id: session.session_id },

@@ -1,6 +1,5 @@
 /** Shows this member's settings, and changes its log levels temporarily. */
 
-import { COMMANDS } from '../api.js';
 import { Filter, Table, breakable, html, matching } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { word } from '../format.js';
@@ -81,14 +80,12 @@ function LogLevelForm({ target }) {
 
 function levelChange(ensemble, parameters) {
   const { logger, level, member } = parameters;
-  const { admin_url: adminUrl } = ensemble.about;
-  const commands = adminUrl ? `${adminUrl}/commands` : new URL(COMMANDS, location.href);
-  const url = `${commands}/log_level?${new URLSearchParams(parameters)}`;
+  const url = `${ensemble.adminUrl}/commands/log_level?${new URLSearchParams(parameters)}`;
   const place = member === undefined ? '' : ` on member ${member}`;
   return {
     title: 'Change the log level?',
     consequences: `${logger} will log at ${level}${place} for ten minutes. DEBUG and TRACE can produce a lot of output.`,
-    shell: `curl -X POST -H 'Authorization: digest USER:PASSWORD' ${word(url)}`,
+    shell: ensemble.adminUrl && `curl -X POST -H 'Authorization: digest USER:PASSWORD' ${word(url)}`,
     command: { name: 'log_level', parameters },
   };
 }

@@ -198,7 +198,6 @@ final class EnsembleAnswers implements AutoCloseable {
                 access.tls() != null,
                 access.admin(),
                 admin == null ? null : admin.url(),
-                admin == null ? null : admin.member(),
                 unsupported);
     }
 

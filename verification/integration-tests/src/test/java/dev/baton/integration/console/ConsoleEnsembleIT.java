@@ -220,7 +220,7 @@ class ConsoleEnsembleIT {
             one.click("Close");
             one.follow("sessions?host=127.0.0.1", sessionOf(client));
             one.clickInRow(sessionOf(client), "Expire…");
-            assertThat(one.text()).containsPattern(baton + ".*kick " + sessionOf(client));
+            assertThat(one.text()).containsPattern(baton + "--admin http://\\S+ kick " + sessionOf(client));
         }
     }
 

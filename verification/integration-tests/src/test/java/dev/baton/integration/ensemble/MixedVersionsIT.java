@@ -169,7 +169,7 @@ class MixedVersionsIT {
                             .containsPattern("(?s)(ok[^\\n]+ GiB +baton .*){3}Healthy: tolerates one failure"));
             assertThat(terminal.run("doctor"))
                     .contains("All members have the same member list.")
-                    .doesNotContain("Cannot read", "not checked");
+                    .doesNotContain("Cannot read", "not checked", "differ");
             try (ClientUnderTest victim = ClientKind.BATON.connect(ensemble.connectString())) {
                 victim.sync("/");
                 String session = "0x" + Long.toHexString(victim.sessionId());
