@@ -6,6 +6,7 @@ import dev.baton.server.backup.Change;
 import dev.baton.server.backup.ZnodeHistory;
 import dev.baton.server.statemachine.OperatorTree;
 import dev.baton.server.tree.Znode;
+import dev.baton.server.tree.ZnodeLifetime;
 import java.util.concurrent.CompletableFuture;
 
 /** The {@code history} command, which shows the changes to a znode. */
@@ -117,6 +118,7 @@ final class HistoryCommands {
                 .with("zxid", TextFormat.hex(change.zxid()))
                 .with("time", change.time().toEpochMilli())
                 .with("operation", change.operation().label())
+                .with("ephemeral", ZnodeLifetime.of(change.owner()) == ZnodeLifetime.EPHEMERAL)
                 .with("data", TextFormat.base64(change.data()));
         return sessions
                 ? json.with("session_id", change.session() == 0 ? null : TextFormat.hex(change.session()))
