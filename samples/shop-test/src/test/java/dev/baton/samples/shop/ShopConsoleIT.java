@@ -10,6 +10,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -141,6 +142,11 @@ class ShopConsoleIT {
         for (String instance : PORTS.values()) {
             awaitText(instance + " not connected");
         }
+        // The endpoint now takes about a second, so a timeout of that length would let only some answers through.
+        await().during(Duration.ofSeconds(10))
+                .atMost(Instance.PATIENCE)
+                .failFast(() -> assertThat(text()).doesNotContain("does not answer"))
+                .until(() -> text().contains("orders-1 not connected"));
         shop.instance("orders-2").close();
         awaitText("orders-2 does not answer");
     }
