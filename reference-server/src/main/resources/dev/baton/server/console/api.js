@@ -47,12 +47,12 @@ export class Api {
   }
 }
 
-/** Returns the result of some commands, or null if the server rejects one. Any other failure is passed on. */
+/** Returns the result of some commands, or null if the server rejects one. A missing key or response is passed on. */
 export async function unlessRefused(result) {
   try {
     return await result;
   } catch (error) {
-    if (error.status > 0) {
+    if (error.status > 0 && !error.needsKey) {
       return null;
     }
     throw error;

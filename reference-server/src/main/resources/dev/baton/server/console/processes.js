@@ -43,12 +43,17 @@ const registeredBy = (process, instances) => instances.filter((instance) => proc
 export const processText = (name, instances) => [name, ...registeredBy(name, instances).map(({ id }) => id)].join(' ');
 
 /**
- * Shows the name of a process, and a link to each of its service instances.
+ * Links to each service instance that a process has registered.
  * @param {{name: string | null, instances: Instance[]}} properties
  */
-export function Process({ name, instances }) {
-  const links = registeredBy(name, instances).map(
+export const InstanceLinks = ({ name, instances }) =>
+  registeredBy(name, instances).map(
     ({ id, path }) => html` <a href="#/services?${new URLSearchParams({ path })}">${id}</a>`,
   );
-  return html`<span class="wide">${name}${links}</span>`;
-}
+
+/**
+ * Shows the name of a process, followed by its `InstanceLinks`.
+ * @param {{name: string | null, instances: Instance[]}} properties
+ */
+export const Process = ({ name, instances }) =>
+  html`<span class="wide">${name}<${InstanceLinks} name=${name} instances=${instances} /></span>`;

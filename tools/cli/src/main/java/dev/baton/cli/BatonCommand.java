@@ -153,7 +153,7 @@ public final class BatonCommand implements AutoCloseable {
      * Looks up a setting in the options, the shell's options, the environment and the configuration file; null if
      * unset.
      */
-    private @Nullable String find(String name) {
+    public @Nullable String find(String name) {
         String option = switch (name) {
             case "connect" -> connect;
             case "admin" -> admin;

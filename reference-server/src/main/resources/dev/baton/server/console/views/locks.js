@@ -1,35 +1,39 @@
 /** Shows the holders and waiters of all locks and elections. */
 
-import { Page, readBelow } from '../applications.js';
+import { Page, filterChanges, readBelow, textOf } from '../applications.js';
 import { Command, Filter, Opener, Table, html, matching, when } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { counted, duration, number, time, word } from '../format.js';
 import { usePage } from '../pages.js';
 import { locksOf } from '../participants.js';
 import { Queue } from '../pictures/queue.js';
+import { InstanceLinks, processText, readInstances } from '../processes.js';
 import { treeLink } from '../znodes.js';
 
 export const initialState = () => ({ filter: '' });
 
 /** A server lists the locks of the whole tree. Without its admin port, `baton console` searches one subtree. */
-export async function load({ api, ensemble, parameters: { root } }) {
+export async function load({ api, ensemble, parameters: { root }, state }) {
   const canSearch = ensemble.supports('search_locks');
   const search = () => readBelow(api, 'search_locks', root ? { root } : {});
   const searchInstead = (error) => (canSearch && error.status !== 0 ? search() : Promise.reject(error));
   const answer = await (canSearch && root ? search() : api.read('locks').catch(searchInstead));
-  return { answer, locks: locksOf(answer.locks ?? []) };
+  const locks = locksOf(answer.locks ?? []);
+  const instances = locks.length > 0 ? await readInstances(api, ensemble) : [];
+  return { answer, locks, instances, changes: filterChanges(state, root) };
 }
 
-export function View({ answer, locks }) {
+export function View({ answer, locks, instances }) {
   const { parameters, state, update } = usePage();
   const { participants_left: left, roots, failure, refused } = answer;
-  const shown = matching(locks, state.filter, (lock) => shownText(lock, lock.path === parameters.path));
+  const shown = matching(locks, state.filter, (lock) => shownText(lock, instances, lock.path === parameters.path));
   const waiting = locks.reduce((sum, lock) => sum + lock.waiters.length, 0);
   const summary = `${counted(locks.length, 'lock')} held, ${counted(waiting, 'waiting client')}.`;
   const none = roots ? `No locks are held below ${roots[0]}.` : 'No locks are held, and no elections are running.';
   const table = html`
     ${left > 0 && html`<${Incomplete} left=${left} />`}
-    <${LockTable} locks=${shown} empty=${locks.length > 0 || left || refused?.length ? 'No locks match.' : none} />`;
+    <${LockTable} locks=${shown} instances=${instances}
+      empty=${locks.length > 0 || left || refused?.length ? 'No locks match.' : none} />`;
   if (roots || failure) {
     return html`<${Page} title="Locks" summary=${summary} answer=${answer}><${Searched} root=${roots?.[0]} />${table}<//>`;
   }
@@ -40,8 +44,10 @@ export function View({ answer, locks }) {
     ${table}`;
 }
 
-const shownText = ({ path, kind, holders, waiters }, isOpen) =>
-  [path, kind, ...[...holders, ...(isOpen ? waiters : [])].map(who)].join('\n');
+function shownText({ path, kind, holders, waiters }, instances, isOpen) {
+  const processes = holders.map((one) => processText(processOf(one), instances));
+  return textOf(path, kind, holders.map(who), processes, isOpen && waiters.map(who));
+}
 
 const Searched = ({ root }) => html`
   <p class="quiet">
@@ -56,16 +62,18 @@ const Incomplete = ({ left }) => html`
   </p>`;
 
 /** The URL selects the lock whose queue is expanded. */
-function LockTable({ locks, empty }) {
+function LockTable({ locks, instances, empty }) {
   const { ensemble, parameters } = usePage();
   const canRelease = ensemble.supports('release_lock');
   const isOpen = (lock) => lock.path === parameters.path;
   const link = (lock) => html`<${Opener} path=${lock.path} />`;
   const button = (lock) => html`<${ChangeButton} question=${() => release(lock, ensemble)}>Release…<//>`;
+  const holder = (one) =>
+    html`<div>${who(one)}<${InstanceLinks} name=${processOf(one)} instances=${instances} /></div>`;
   const columns = [
     { title: 'Path', wide: true, cell: link, sort: (lock) => lock.path },
     { title: 'Kind', cell: (lock) => lock.kind, sort: (lock) => lock.kind },
-    { title: 'Holder', wide: true, cell: (lock) => lock.holders.map((one) => html`<div>${who(one)}</div>`) },
+    { title: 'Holder', wide: true, cell: (lock) => lock.holders.map(holder) },
     { title: 'Time', cell: (lock) => since(lock.holders[0]), sort: (lock) => lock.holders[0].created },
     {
       title: 'Waiting',
@@ -91,10 +99,13 @@ const since = (holder) =>
     ? html`<span title="It may have waited for most of this time.">Queued since</span> ${when(holder.created)}`
     : `Held for ${duration(Math.max(0, Date.now() - holder.held))}`;
 
+/** Returns `host:pid`, which is how the other pages name a process. */
+const processOf = ({ owner: { host, pid } }) => [host, pid !== '0' && pid].filter(Boolean).join(':');
+
 function who(one) {
-  const { service, instance, host, pid, thread, note } = one.owner;
+  const { service, instance, thread, note } = one.owner;
   const name = [service, instance].filter(Boolean).join(' ');
-  const place = [host, pid && pid !== '0' && `process ${pid}`, thread].filter(Boolean).join(', ');
+  const place = [processOf(one), thread].filter(Boolean).join(', ');
   return [name, place].filter(Boolean).join(' · ') || note || `session ${one.session_id}`;
 }
 

@@ -20,7 +20,7 @@ public final class Settings {
     private static final String PREFIX = "BATON_";
 
     private static final String KEYS = "connect, admin, auth, tls, tls.trust, tls.trust.password, tls.certificate,"
-            + " tls.key, tls.password, allow.stale, output, timeout";
+            + " tls.key, tls.password, allow.stale, output, timeout, actuator, actuator.auth";
 
     private final Map<String, String> environment;
     private final Terminal terminal;
@@ -64,7 +64,7 @@ public final class Settings {
             throw new IllegalArgumentException(
                     "line " + entry.line() + " has no value. Expected tls=true or tls=false.");
         }
-        boolean isSecret = key.equals("auth") || key.endsWith(".password");
+        boolean isSecret = key.endsWith("auth") || key.endsWith(".password");
         if (isSecret) {
             ConfigText.warnOfSpaces(entry.untrimmedValue(), "The value of " + key + " in " + path, warnings::add);
         }

@@ -37,7 +37,6 @@ public final class ConsoleCommand implements Callable<Integer> {
     @Option(
             names = "--actuator",
             paramLabel = "URL",
-            defaultValue = "${env:BATON_ACTUATOR}",
             description =
                     "The Actuator endpoint of the application whose tasks to show, such as http://orders:8080/actuator/baton. Variable: BATON_ACTUATOR.")
     private @Nullable String actuator;
@@ -45,7 +44,6 @@ public final class ConsoleCommand implements Callable<Integer> {
     @Option(
             names = "--actuator-auth",
             paramLabel = "LOGIN",
-            defaultValue = "${env:BATON_ACTUATOR_AUTH}",
             description =
                     "Its credentials: basic:USER:PASSWORD or bearer:TOKEN. Prefer the variable BATON_ACTUATOR_AUTH, which other users cannot see.")
     private @Nullable String actuatorAuth;
@@ -59,10 +57,12 @@ public final class ConsoleCommand implements Callable<Integer> {
         // Reject a chroot: the servers report locks and history with full paths, which would refer to different znodes
         // under a chroot.
         baton.access().refuseChroot("/");
-        ActuatorClient endpoint = actuator == null
+        String url = setting(actuator, "actuator");
+        String login = url == null ? null : setting(actuatorAuth, "actuator.auth");
+        ActuatorClient endpoint = url == null
                 ? null
-                : new ActuatorClient(actuator, actuatorAuth, baton.access().timeout(ACTUATOR_TIMEOUT));
-        boolean needsKey = baton.access().hasCredentials() || (endpoint != null && actuatorAuth != null);
+                : new ActuatorClient(url, login, baton.access().timeout(ACTUATOR_TIMEOUT));
+        boolean needsKey = baton.access().hasCredentials() || login != null;
         try (EnsembleAnswers answers = new EnsembleAnswers(baton, name);
                 ConsoleServer server = new ConsoleServer(port, answers, new TaskAnswers(endpoint), needsKey)) {
             baton.output().printLine("The console is at " + server.address() + " (stop it with Ctrl-C)");
@@ -73,5 +73,11 @@ public final class ConsoleCommand implements Callable<Integer> {
             new CountDownLatch(1).await();
             return ExitCode.OK;
         }
+    }
+
+    /** Returns the value of an option, or else that of its variable or its line in the file; null if it is empty. */
+    private @Nullable String setting(@Nullable String option, String key) {
+        String value = option == null ? baton.find(key) : option;
+        return value == null || value.isEmpty() ? null : value;
     }
 }

@@ -2,10 +2,12 @@ package dev.baton.cli.console;
 
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +77,7 @@ record TaskAnswers(@Nullable ActuatorClient endpoint) {
 
     /** Returns a checksum of a task's key, due time and payload. */
     private static String versionOf(Object task) {
-        return Integer.toHexString(task.toString().hashCode());
+        return UUID.nameUUIDFromBytes(task.toString().getBytes(StandardCharsets.UTF_8))
+                .toString();
     }
 }

@@ -188,7 +188,7 @@ class RunningServerTest {
                     .hasLineCount(1)
                     .contains("\"nextAttempt\":\"", "\"stackTrace\":\"", "\"instance\":\"");
             run(ExitCode.NO_ZNODE, "queues --pause /pots");
-            run(ExitCode.USAGE, "queues --retry-now /post --key customer-4");
+            run(ExitCode.USAGE, "queues --pause /post --key customer-4");
             assertThat(run(0, "queues --pause /post")).contains("now paused");
             assertThat(run(0, "queues /post -o ndjson")).contains("\"paused\":true", "\"failingSince\":\"");
             assertThat(run(0, "queues --retry-now /post")).contains("2 items");

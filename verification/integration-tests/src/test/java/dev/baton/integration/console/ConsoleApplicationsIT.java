@@ -121,7 +121,8 @@ class ConsoleApplicationsIT {
             Terminal terminal = new Terminal(Map.of("CONNECT", server.connectString(), "AUTH", "digest:a:b"));
             try (LocalConsole keyed = new LocalConsole(terminal, "shop")) {
                 Browser visitor = browser.at(keyed.url());
-                visitor.open("tree", "Open the address that 'baton console' has printed");
+                visitor.open("tree", "The key is missing");
+                assertThat(visitor.text()).contains("Open the address that 'baton console' has printed");
 
                 visitor.run("setTimeout(() => location.assign(arguments[0]))", "/" + keyed.keyQuery() + "#/tree");
                 visitor.awaitText("zookeeper");

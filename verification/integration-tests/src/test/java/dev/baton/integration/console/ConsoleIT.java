@@ -18,6 +18,7 @@ import dev.baton.integration.harness.Terminal;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.server.backup.Backup;
 import dev.baton.server.backup.ProgressListener;
@@ -666,7 +667,7 @@ class ConsoleIT {
                 browser.open("locks?path=" + path, "Show in the tree");
                 assertThat(browser.run("return document.querySelector('.track.holder').innerText"))
                         .asString()
-                        .contains("process " + ProcessHandle.current().pid());
+                        .contains(LockOwner.currentProcess());
                 assertThat(browser.text()).contains("No clients are waiting.");
                 assertThat(held.isHeld()).isTrue();
             }
@@ -850,8 +851,7 @@ class ConsoleIT {
             browser.signIn();
             browser.clickInRow(path, "Release…");
             browser.awaitText("The holder loses the lock");
-            assertThat(browser.text())
-                    .contains("process " + ProcessHandle.current().pid(), "Holder", "Next");
+            assertThat(browser.text()).contains(LockOwner.currentProcess(), "Holder", "Next");
             browser.save(IMAGES.resolve("console-release.png"), "dialog", 0);
             browser.click("Release " + path);
             browser.awaitText("Done.");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.client.BatonClient;
 import dev.baton.integration.harness.Terminal;
 import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.testing.harness.ServerLogs;
 import dev.baton.testing.harness.ServerProduct;
@@ -56,9 +57,7 @@ class ConsoleLocksIT {
                 LockHandle other = Mutex.on(client, "/billing/ledger").acquire(WAIT)) {
             browser.open("locks", "/locks/stock");
             assertThat(browser.text())
-                    .contains(
-                            "only the locks below /locks",
-                            "process " + ProcessHandle.current().pid())
+                    .contains("only the locks below /locks", LockOwner.currentProcess())
                     .doesNotContain("/billing/ledger");
 
             browser.fill("input[name=root]", "/billing");
@@ -104,8 +103,7 @@ class ConsoleLocksIT {
             browser.open("locks?root=/filtered", "/filtered/mail");
             browser.fill("input[type=search]", "pid");
             browser.awaitText("No locks match.");
-            browser.fill(
-                    "input[type=search]", "process " + ProcessHandle.current().pid());
+            browser.fill("input[type=search]", LockOwner.currentProcess());
             browser.awaitText("/filtered/mail");
             assertThat(held.isHeld()).isTrue();
         }

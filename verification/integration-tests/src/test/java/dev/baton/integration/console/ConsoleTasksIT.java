@@ -152,12 +152,12 @@ class ConsoleTasksIT {
 
     @Test
     void theApplicationsCredentialsNeedTheKey() {
-        startConsole(Map.of(), "--actuator", application.url(), "--actuator-auth", "bearer:token");
+        startConsole(Map.of("ACTUATOR", application.url(), "ACTUATOR_AUTH", "bearer:to$$ken"));
         browser.open("tasks", "Open the address");
         assertThat(application.logins).isEmpty();
 
         openWithKey();
-        assertThat(application.logins).containsExactly("Bearer token");
+        assertThat(application.logins).containsExactly("Bearer to$$ken");
     }
 
     @Test
