@@ -124,7 +124,7 @@ function Footer({ ensemble, loaded, pages }) {
 
 function LocalConsoleHint({ ensemble }) {
   const command = ensemble.shell('console');
-  return html`<p>To manage jobs, queues and services, or to edit znodes, run <code>${command}</code></p>`;
+  return html`<p>To manage jobs, queues, tasks and services, or to edit znodes, run <code>${command}</code></p>`;
 }
 
 render(html`<${App} />`, document.getElementById('page'));

@@ -229,6 +229,7 @@ class ConsoleApplicationsIT {
                 browser.signIn();
                 browser.fill(".below input", "\"order\":99");
                 browser.awaitText("Requeue these 11…");
+                browser.run("scrollTo(0, 0)");
                 browser.save(Browser.IMAGES.resolve("console-queues.png"), "#page", MARGIN);
                 browser.clickInRow(order(991), "Requeue…");
                 browser.confirm("Requeue 1 dead letter");
