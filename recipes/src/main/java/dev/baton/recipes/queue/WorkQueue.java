@@ -494,6 +494,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Requeues or purges the {@link #readableDeadLetters} that a filter accepts, and returns their number. */
     @InternalApi
     public int changeReadableDeadLetters(Predicate<? super DeadLetter<T>> filter, boolean purge) {
+        Objects.requireNonNull(filter, "filter");
         return context.awaitWrite(
                 purge ? "purgeDeadLetters" : "requeueDeadLetters",
                 path,

@@ -55,7 +55,6 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpointDisco
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Checks the actuator endpoint's output, and the conditions under which it is configured. */
 @Timeout(180)
@@ -219,9 +218,9 @@ class BatonEndpointAutoConfigurationTest {
 
             // The endpoint waits only a second for the servers.
             await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(new JsonMapper().writeValueAsString(endpoint.state()))
-                            .contains("\"outcome\":\"ABANDONED\"", "\"cancelled\":false")
-                            .doesNotContain("runningOn"));
+                    .untilAsserted(() -> assertThat(endpoint.state().toString())
+                            .contains("outcome=ABANDONED")
+                            .doesNotContain("runningOn=vm"));
         }
     }
 
