@@ -2,6 +2,7 @@ package dev.baton.server.admin.contract;
 
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -55,17 +56,20 @@ public final class Fields {
     }
 
     private static @Nullable Object encode(@Nullable Object value) {
-        return switch (value) {
-            case Record record -> of(record);
-            case Collection<?> list -> list.stream().map(Fields::encode).toList();
-            case Map<?, ?> map -> {
-                Map<Object, @Nullable Object> encoded = new LinkedHashMap<>();
-                map.forEach((key, element) -> encoded.put(key, encode(element)));
-                yield encoded;
-            }
-            case Enum<?> constant -> constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
-            case null, default -> value;
-        };
+        if (value instanceof Record record) {
+            return of(record);
+        }
+        if (value instanceof Collection<?> list) {
+            return list.stream().map(Fields::encode).toList();
+        }
+        if (value instanceof Map<?, ?> map) {
+            Map<Object, @Nullable Object> encoded = new LinkedHashMap<>();
+            map.forEach((key, element) -> encoded.put(key, encode(element)));
+            return encoded;
+        }
+        return value instanceof Enum<?> constant
+                ? constant.name().toLowerCase(Locale.ROOT).replace('_', '-')
+                : value;
     }
 
     /**
@@ -97,25 +101,28 @@ public final class Fields {
 
     /** Returns null if the value does not fit the type. */
     private static @Nullable Object decode(@Nullable Object value, Type type) {
-        return switch (value) {
-            case List<?> list
-            when type instanceof ParameterizedType generic ->
-                list.stream()
-                        .map(element -> decode(element, generic.getActualTypeArguments()[0]))
-                        .filter(Objects::nonNull)
-                        .toList();
-            case Map<?, ?> map when type instanceof Class<?> known && known.isRecord() -> to(known, map);
-            case String label
-            when type instanceof Class<?> known && known.isEnum() ->
-                Arrays.stream(known.getEnumConstants())
-                        .filter(constant -> label.equals(encode(constant)))
-                        .findFirst()
-                        .orElse(null);
-            case String text when type == String.class -> text;
-            case Boolean flag when type == boolean.class || type == Boolean.class -> flag;
-            case Long number when type == long.class || type == Long.class -> number;
-            case Long number when type == int.class || type == Integer.class -> number.intValue();
-            case null, default -> null;
-        };
+        if (!(type instanceof Class<?> known)) {
+            Type element = ((ParameterizedType) type).getActualTypeArguments()[0];
+            return value instanceof List<?> list
+                    ? list.stream()
+                            .map(one -> decode(one, element))
+                            .filter(Objects::nonNull)
+                            .toList()
+                    : null;
+        }
+        if (known.isRecord()) {
+            return value instanceof Map<?, ?> map ? to(known, map) : null;
+        }
+        if (known.isEnum()) {
+            return Arrays.stream(known.getEnumConstants())
+                    .filter(constant -> Objects.equals(encode(constant), value))
+                    .findFirst()
+                    .orElse(null);
+        }
+        Class<?> boxed = MethodType.methodType(known).wrap().returnType();
+        if (boxed == Integer.class && value instanceof Long number) {
+            return number.intValue();
+        }
+        return boxed.isInstance(value) ? value : null;
     }
 }

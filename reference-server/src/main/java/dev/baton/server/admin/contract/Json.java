@@ -70,30 +70,34 @@ public final class Json {
 
     /** Writes a map, a collection, a number, a boolean or null. Any other value is written as its string. */
     public static void write(JsonGenerator out, @Nullable Object value, Decimals decimals) throws IOException {
-        switch (value) {
-            case null -> out.writeNull();
-            case Map<?, ?> map -> {
-                out.writeStartObject();
-                for (Map.Entry<?, ?> field : map.entrySet()) {
-                    out.writeFieldName(String.valueOf(field.getKey()));
-                    write(out, field.getValue(), decimals);
-                }
-                out.writeEndObject();
+        // Linking a switch on types would delay each command of the tool.
+        if (value == null) {
+            out.writeNull();
+        } else if (value instanceof Map<?, ?> map) {
+            out.writeStartObject();
+            for (Map.Entry<?, ?> field : map.entrySet()) {
+                out.writeFieldName(String.valueOf(field.getKey()));
+                write(out, field.getValue(), decimals);
             }
-            case Collection<?> list -> {
-                out.writeStartArray();
-                for (Object element : list) {
-                    write(out, element, decimals);
-                }
-                out.writeEndArray();
+            out.writeEndObject();
+        } else if (value instanceof Collection<?> list) {
+            out.writeStartArray();
+            for (Object element : list) {
+                write(out, element, decimals);
             }
-            case Boolean flag -> out.writeBoolean(flag);
-            case Double number when !Double.isFinite(number) -> out.writeString(number.toString());
-            case Double number when decimals == Decimals.TYPED -> out.writeNumber(number);
-            case Double number ->
+            out.writeEndArray();
+        } else if (value instanceof Boolean flag) {
+            out.writeBoolean(flag);
+        } else if (value instanceof Double number) {
+            if (decimals == Decimals.PLAIN && Double.isFinite(number)) {
                 out.writeNumber(BigDecimal.valueOf(number).stripTrailingZeros().toPlainString());
-            case Number number -> out.writeNumber(number.longValue());
-            default -> out.writeString(value.toString());
+            } else {
+                out.writeNumber(number); // Jackson quotes it if it is not finite.
+            }
+        } else if (value instanceof Number number) {
+            out.writeNumber(number.longValue());
+        } else {
+            out.writeString(value.toString());
         }
     }
 }
