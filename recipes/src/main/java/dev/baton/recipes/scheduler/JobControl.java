@@ -200,7 +200,7 @@ public sealed class JobControl permits ScheduledJob {
         }
         return isAbandoned(client, path, run)
                 .exceptionally(error -> false) // for example, this client may not read the lock
-                .thenApply(abandoned -> (abandoned ? stored.withRunning(run.abandonedAt(0)) : stored).toStatus(path));
+                .thenApply(abandoned -> (abandoned ? stored.withAbandoned(run) : stored).toStatus(path));
     }
 
     private static CompletableFuture<Boolean> isAbandoned(BatonClient client, String path, JobRun run) {

@@ -100,8 +100,13 @@ record JobState(
         return new JobState(cursorMillis, running, runs, control, plan, progress, pauseHistory);
     }
 
-    JobState withRunning(JobRun run) {
-        return new JobState(cursorMillis, run, history, control, plan, progress, pauseHistory);
+    /** Returns a copy for operators, in which the run in progress has been abandoned at an unknown time. */
+    JobState withAbandoned(JobRun run) {
+        JobRun shown = run.abandonedAt(0);
+        if (control.cancelRequested()) {
+            shown = shown.endedAt(0, shown.outcome(), shown.message() + "; the run is cancelled, and is not retried");
+        }
+        return new JobState(cursorMillis, shown, history, control, plan, progress, pauseHistory);
     }
 
     JobState withMode(Mode mode) {

@@ -41,7 +41,7 @@ final class AboutCommand {
             unsupported.add("members");
         }
         String name = firstValue(context, NAME_OPTIONS);
-        return new About(name, hosts, connect, secure, null, null, unsupported);
+        return new About(name, hosts, connect, secure, null, null, null, unsupported);
     }
 
     /** Returns the host on which this server accepts clients. */

@@ -9,12 +9,13 @@ import { usePage } from './pages.js';
 
 /**
  * A button that asks for confirmation of a change. Any other properties become attributes of the button.
- * @param question returns the properties of the `Confirmation`. By default, its `done` reloads the page
+ * @param question returns the properties of the `Confirmation`. By default, the page reloads after the change, and
+ *   also if it fails, because the page may have been out of date
  */
 export function ChangeButton({ question, children, ...attributes }) {
   const { reload } = usePage();
   const dialog = useDialog();
-  const open = () => dialog.open(html`<${Confirmation} done=${reload} ...${question()} />`);
+  const open = () => dialog.open(html`<${Confirmation} done=${reload} failed=${reload} ...${question()} />`);
   return html`<button type="button" ...${attributes} onClick=${open}>${children}</button>`;
 }
 

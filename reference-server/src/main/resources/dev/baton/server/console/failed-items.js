@@ -96,7 +96,7 @@ export function FailedItems({ queue, instances }) {
   /** @type {Failed} */
   const failed = state.failed;
   const tabs = Object.entries(LISTS).map(([list, { title }]) => {
-    const show = () => location.assign(pageLink({ ...parameters, list: list === 'retrying' && list }));
+    const show = () => location.assign(pageLink({ ...parameters, list }));
     return html`<button type="button" aria-pressed=${String(list === failed.list)} onClick=${show}>${title}</button>`;
   });
   const failure = html`
@@ -120,7 +120,8 @@ function ItemList({ failed, instances }) {
     textOf(item.key, item.id, item.lastError, processText(item.instance, instances), item.value);
   /** @type {Item[]} */
   const found = matching(items, state.itemFilter, searchText);
-  const which = found.length === items.length && refused.length === 0 ? 'all' : `these ${number(found.length)}`;
+  const some = found.length === 1 ? 'this one' : `these ${number(found.length)}`;
+  const which = found.length === items.length && refused.length === 0 ? 'all' : some;
   const buttons = actions.map(
     (action) => html`<${ItemButton} action=${action} items=${found}>${action.verb} ${which}…<//>`,
   );
@@ -167,8 +168,10 @@ function ItemTable({ list, items, instances }) {
 /** @param {Item} item */
 function timeOf({ failedAt, nextAttempt, attempts }) {
   const moment = failedAt ?? nextAttempt;
+  // Once its backoff has ended, an item waits only for a consumer.
+  const isDue = nextAttempt && Date.parse(nextAttempt) <= Date.now();
   return html`
-    <div class="stacked">${moment ? when(Date.parse(moment)) : 'Running'}</div>
+    <div class="stacked">${isDue ? 'Due' : moment ? when(Date.parse(moment)) : 'Running'}</div>
     <div class="quiet">after ${counted(attempts, 'attempt')}</div>`;
 }
 

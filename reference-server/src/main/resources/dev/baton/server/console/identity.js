@@ -83,9 +83,11 @@ function SignInButton({ children }) {
 export function Identity() {
   const { operator, signOut } = useOperator();
   const { user, unverified, changes } = operator;
+  const login = usePage().ensemble.about?.login;
+  const who = user ? `Signed in as ${user}` : login && `Started as ${login}`;
   return html`
     <div class="identity">
-      ${user && html`<span class="quiet">Signed in as ${user}</span>`}
+      ${who && html`<span class="quiet">${who}</span>`}
       <${SignInButton}>${unverified ? 'Unverified user' : changes ? 'Changes enabled' : 'Read-only'}<//>
       ${(user || changes) && html`<button type="button" onClick=${signOut}>Sign out</button>`}
     </div>`;

@@ -143,7 +143,13 @@ function knownParts(track, gap, own, unseen) {
   parts = unseen.reduce((known, period) => overlay(known, period, 'unknown', () => true), parts);
   // Adjacent unknown parts become one.
   const starts = parts.filter((part, i) => part.state !== 'unknown' || parts[i - 1]?.state !== 'unknown');
-  return starts.map((part, i) => ({ ...part, to: starts[i + 1]?.from ?? parts.at(-1).to }));
+  // A member that is first seen as lost may have been lost for much longer.
+  const isUndated = (part, i) => part.state === 'lost' && starts[i - 1]?.state === 'unknown';
+  return starts.map((part, i) => ({
+    ...part,
+    continued: part.continued || isUndated(part, i),
+    to: starts[i + 1]?.from ?? parts.at(-1).to,
+  }));
 }
 
 /**

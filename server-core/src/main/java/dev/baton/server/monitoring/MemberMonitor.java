@@ -262,6 +262,8 @@ public final class MemberMonitor {
     public void onElectionConnectionOpened(long member) {
         peer(member).connected = true;
         peer(member).refused = false;
+        // A later loss must not be explained by the failure that has just ended.
+        peer(member).failure = NO_ANSWER;
         // The member may have restarted.
         peer(member).quorumFailure = null;
     }

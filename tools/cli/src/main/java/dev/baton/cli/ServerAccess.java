@@ -145,6 +145,16 @@ public final class ServerAccess {
         return auth() != null || isOn("tls") && settings.apply("tls.certificate") != null;
     }
 
+    /** Names that identity without any secret, or returns null if there is none. */
+    public @Nullable String login() {
+        AuthInfo auth = auth();
+        if (auth == null) {
+            return hasCredentials() ? "the TLS certificate's owner" : null;
+        }
+        String[] parts = new String(auth.credentials(), StandardCharsets.UTF_8).split(":", 2);
+        return auth.scheme().equals("digest") && parts.length == 2 ? parts[0] : "the user of --auth";
+    }
+
     /** Returns the context for TLS connections, or null without TLS. */
     public @Nullable SSLContext tls() {
         return isOn("tls") ? TlsSettings.context(settings) : null;

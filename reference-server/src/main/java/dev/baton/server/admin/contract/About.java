@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls whether that needs {@code --tls}
  * @param admin the value for {@code --admin}, or null if a command needs none
  * @param adminUrl the admin port to which {@code baton console} forwards commands; null in a server's own console
+ * @param login whose credentials {@code baton console} uses until an operator signs in, or null if it has none
  * @param unsupported the commands that this console cannot run
  */
 public record About(
@@ -20,4 +21,5 @@ public record About(
         boolean tls,
         @Nullable String admin,
         @Nullable String adminUrl,
+        @Nullable String login,
         List<String> unsupported) {}

@@ -89,10 +89,12 @@ public final class Json {
         } else if (value instanceof Boolean flag) {
             out.writeBoolean(flag);
         } else if (value instanceof Double number) {
-            if (decimals == Decimals.PLAIN && Double.isFinite(number)) {
+            if (!Double.isFinite(number)) {
+                out.writeString(number.toString());
+            } else if (decimals == Decimals.PLAIN) {
                 out.writeNumber(BigDecimal.valueOf(number).stripTrailingZeros().toPlainString());
             } else {
-                out.writeNumber(number); // Jackson quotes it if it is not finite.
+                out.writeNumber(number);
             }
         } else if (value instanceof Number number) {
             out.writeNumber(number.longValue());

@@ -1,6 +1,7 @@
 /** Shows the holders and waiters of all locks and elections. */
 
 import { Page, filterChanges, readBelow, textOf } from '../applications.js';
+import { sessionLink } from '../clients.js';
 import { Command, Filter, Opener, Table, html, matching, when } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { counted, duration, number, time, word } from '../format.js';
@@ -92,7 +93,8 @@ function LockTable({ locks, instances, empty }) {
 const Details = ({ lock, command }) => html`
   <${Queue} lock=${lock} who=${who} />
   ${command && html`<p class="quiet">To remove a holder that hangs:</p><${Command} text=${command} />`}
-  <p><a href=${treeLink(lock.path)}>Show in the tree</a></p>`;
+  <p><a href=${treeLink(lock.path)}>Show in the tree</a></p>
+  ${lock.holders.map((one) => html`<p><a href=${sessionLink(one.session_id)}>Show the session of ${who(one)}</a></p>`)}`;
 
 const since = (holder) =>
   holder.held === null

@@ -91,6 +91,10 @@ function expiry(ensemble, session) {
   const znodes = counted(session.ephemerals, 'ephemeral znode');
   return {
     title: 'Expire this session?',
+    facts: [
+      ['Session', session.session_id],
+      ['Client', session.client ?? 'Unknown'],
+    ],
     consequences:
       `This deletes its ${znodes}, which releases its locks and removes its registrations.` +
       ' The client must open a new session.',

@@ -1,6 +1,6 @@
 /** Shows this member's settings, and changes its log levels temporarily. */
 
-import { Filter, Table, breakable, html, matching } from '../components.js';
+import { Filter, Table, breakable, html, matching, pageLink } from '../components.js';
 import { ChangeButton } from '../confirmation.js';
 import { word } from '../format.js';
 import { usePage } from '../pages.js';
@@ -10,9 +10,13 @@ const LEVELS = ['DEBUG', 'TRACE', 'INFO', 'WARN', 'ERROR'];
 
 export const initialState = () => ({ filter: '', logger: 'dev.baton', level: 'DEBUG' });
 
-export async function load({ api, ensemble }) {
+export async function load({ api, ensemble, parameters }) {
   // Behind a load balancer, and after a failover with `baton console`, the next request can reach another member.
-  const member = ensemble.supports('settings') ? executingMember(await ensemble.readIfSupported(api, 'members')) : null;
+  const members = ensemble.supports('settings') ? await ensemble.readIfSupported(api, 'members') : null;
+  const member = parameters.member ?? executingMember(members);
+  const others = [members?.self, ...(members?.members ?? []).filter((one) => one.reachable).map(({ id }) => id)].filter(
+    (id) => Number.isFinite(id) && String(id) !== String(member),
+  );
   const target = member === null ? {} : { member };
   const [settings, configuration] = await Promise.all([
     ensemble.supports('settings') ? api.readIfPossible('settings', target) : null,
@@ -21,7 +25,12 @@ export async function load({ api, ensemble }) {
   const main = Object.entries(configuration)
     .filter(([name]) => !['command', 'error'].includes(name))
     .map(([name, value]) => ({ name, value: String(value), source: '', default: '' }));
-  return { settings: settings ? withConnectLimit(settings.settings) : main, detailed: settings !== null, target };
+  return {
+    settings: settings ? withConnectLimit(settings.settings) : main,
+    detailed: settings !== null,
+    target,
+    others,
+  };
 }
 
 /** The server resolves the other placeholders. It leaves this one, which `baton doctor` compares across releases. */
@@ -31,8 +40,9 @@ function withConnectLimit(settings) {
   return settings.map((setting) => (inherits(setting) ? { ...setting, value: initLimit.value } : setting));
 }
 
-export function View({ settings, detailed, target }) {
+export function View({ settings, detailed, target, others }) {
   const { ensemble, state, update } = usePage();
+  const links = others.map((member) => html` <a href=${pageLink({ member: String(member) })}>Member ${member}</a>`);
   const shown = matching(settings, state.filter, (one) => [one.name, one.value, one.source, one.default].join(' '));
   const columns = [
     { title: 'Setting', cell: (setting) => html`<${Name} setting=${setting} />`, sort: (setting) => setting.name },
@@ -46,7 +56,7 @@ export function View({ settings, detailed, target }) {
   ];
   return html`
     <h1>Settings</h1>
-    ${'member' in target && html`<p class="quiet">These are the settings of member ${target.member}.</p>`}
+    ${'member' in target && html`<p class="quiet">These are the settings of member ${target.member}.${links}</p>`}
     ${!detailed && html`<p class="quiet">The server reports only its main settings.</p>`}
     <${Filter} value=${state.filter} changed=${(filter) => update({ filter })} />
     <${Table} rows=${shown} columns=${columns} row=${({ name }) => ({ key: name })} empty="No settings match." />

@@ -16,12 +16,6 @@ import { usePage } from '../pages.js';
  * @typedef {Record<string, number>} Counts
  */
 
-/**
- * @typedef {object} State
- * @property {string} search identifies the search to which the cursors belong
- * @property {string[]} cursors where each page begins, from the second to the current one
- */
-
 /** Each refresh counts all tasks in the database. */
 export const reloadMillis = 10_000;
 
@@ -34,22 +28,16 @@ const ACTIONS = {
   cancel: { label: 'Cancel…', title: 'Cancel this task?', consequences: 'The task is deleted, and never runs.' },
 };
 
-/** @returns {State} */
-export const initialState = () => ({ search: '', cursors: [] });
-
-/** @param {{api: import('../api.js').Api, parameters: {queue?: string, prefix?: string}, state: State}} page */
-export async function load({ api, parameters, state }) {
+/** @param {{api: import('../api.js').Api, parameters: {queue?: string, prefix?: string, after?: string}}} page */
+export async function load({ api, parameters }) {
   const { endpoint, counts = {} } = await api.read('tasks', {});
   const queue = parameters.queue ?? Object.keys(counts)[0];
   if (!endpoint || !queue) {
     return { endpoint, counts };
   }
-  const { prefix } = parameters;
-  const search = JSON.stringify([queue, prefix]);
-  const cursors = search === state.search ? state.cursors : [];
-  const after = cursors.at(-1);
+  const { prefix, after } = parameters;
   const listing = await readListing(api, { queue, ...(prefix && { prefix }), ...(after && { after }) });
-  return { endpoint, counts, queue, cursors, listing, changes: { search, cursors } };
+  return { endpoint, counts, queue, listing };
 }
 
 /**
@@ -69,15 +57,15 @@ async function readListing(api, query) {
   }
 }
 
-/** @param {{endpoint?: string, counts: Counts, queue?: string, cursors: string[], listing: Listing}} properties */
-export function View({ endpoint, counts, queue, cursors, listing }) {
+/** @param {{endpoint?: string, counts: Counts, queue?: string, listing: Listing}} properties */
+export function View({ endpoint, counts, queue, listing }) {
   if (!endpoint) {
     return html`<${Instructions} />`;
   }
   const total = Object.values(counts).reduce((sum, count) => sum + count, 0);
   const tasks = html`
     <${SearchForm} counts=${counts} queue=${queue} />
-    <${TaskList} queue=${queue} cursors=${cursors} listing=${listing} />`;
+    <${TaskList} queue=${queue} listing=${listing} />`;
   return html`
     <h1>Tasks</h1>
     <p class="quiet wide">${counted(total, 'waiting task')}, according to ${endpoint}.</p>
@@ -122,9 +110,9 @@ const payloadOf = ({ payload, payloadBase64 }) => html`
   ${payload === undefined && html`<span class="quiet">Base64</span>`}
   <code>${expandable(payload ?? payloadBase64)}</code>`;
 
-/** @param {{queue: string, cursors: string[], listing: Listing}} properties */
-function TaskList({ queue, cursors, listing: { rows = [], next, failure } }) {
-  const { parameters, update, reload } = usePage();
+/** @param {{queue: string, listing: Listing}} properties */
+function TaskList({ queue, listing: { rows = [], next, failure } }) {
+  const { parameters } = usePage();
   if (failure) {
     return html`<${Failure} error=${failure} />`;
   }
@@ -135,25 +123,22 @@ function TaskList({ queue, cursors, listing: { rows = [], next, failure } }) {
     { title: 'Payload', wide: true, cell: ({ task }) => payloadOf(task) },
     { title: '', number: true, cell: (row) => row.task.key && html`<${Buttons} queue=${queue} row=${row} />` },
   ];
-  /** @param {string[]} to */
-  const turnTo = (to) => () => {
-    update({ cursors: to });
-    reload();
-  };
+  const { prefix, after } = parameters;
+  /** @param {string} [cursor] */
+  const turnTo = (cursor) => () => location.assign(pageLink({ queue, prefix, after: cursor }));
   const pager = html`
     <div class="row">
-      <${PageButton} turn=${cursors.length > 0 && turnTo(cursors.slice(0, -1))}>Previous<//>
-      <${PageButton} turn=${next && turnTo([...cursors, next])}>Next<//>
-      <span class="quiet">Page ${cursors.length + 1}</span>
+      <${PageButton} turn=${after && turnTo()}>First<//>
+      <${PageButton} turn=${next && turnTo(next)}>Next<//>
     </div>`;
-  const which = parameters.prefix ? ' whose key begins with this text. Case matters' : '';
-  const empty = `This queue has no ${cursors.length > 0 ? 'further' : 'waiting'} task${which}.`;
+  const which = prefix ? ' whose key begins with this text. Case matters' : '';
+  const empty = `This queue has no ${after ? 'further' : 'waiting'} task${which}.`;
   return html`
     <div class="items tasks">
       <${Table} rows=${rows} columns=${columns} empty="${empty} A task that is due moves to the Queues page."
         row=${(/** @type {Row} */ { task }) => (task.key ? { key: `task ${task.key}` } : {})} />
     </div>
-    ${(next || cursors.length > 0) && pager}`;
+    ${(next || after) && pager}`;
 }
 
 /** @param {{queue: string, row: Row}} properties */

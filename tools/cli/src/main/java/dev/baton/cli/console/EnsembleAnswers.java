@@ -198,6 +198,7 @@ final class EnsembleAnswers implements AutoCloseable {
                 access.tls() != null,
                 access.admin(),
                 admin == null ? null : admin.url(),
+                access.login(),
                 unsupported);
     }
 

@@ -1,7 +1,9 @@
 package dev.baton.cli.process;
 
 import dev.baton.cli.config.RunningJvm;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +13,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Scanner;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A second JVM that kills a {@link ProcessTree} if this one dies or is suspended, as by {@code kill -9} or Ctrl-Z. It
- * reads lines from a pipe, each with the milliseconds to wait for the next line and the IDs of the tree's processes.
+ * reads lines from a pipe, each with the time at which it was sent, the milliseconds to wait from then for the next line,
+ * and the IDs of the tree's processes.
  * Does nothing on Windows.
  */
 public final class Watchdog implements AutoCloseable {
@@ -64,7 +67,7 @@ public final class Watchdog implements AutoCloseable {
     void allow(ProcessTree tree, Duration time) {
         send(tree.members().stream()
                 .map(member -> " " + member.pid())
-                .collect(Collectors.joining("", Long.toString(time.toMillis()), "")));
+                .collect(Collectors.joining("", System.currentTimeMillis() + " " + time.toMillis(), "")));
     }
 
     /** Stops watching, and leaves the tree as it is. */
@@ -84,7 +87,10 @@ public final class Watchdog implements AutoCloseable {
 
     /** Runs the watchdog for the tree whose mark is the only argument. */
     public static void main(String[] args) {
-        Scanner pipe = new Scanner(System.in, StandardCharsets.US_ASCII);
+        watch(new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII)), args[0]);
+    }
+
+    static void watch(BufferedReader pipe, String mark) {
         List<ProcessHandle> members = List.of();
         for (String line = next(pipe, Integer.MAX_VALUE); !line.isEmpty(); ) {
             if (line.equals(DISMISSED)) {
@@ -92,19 +98,37 @@ public final class Watchdog implements AutoCloseable {
             }
             long[] numbers =
                     Arrays.stream(line.split(" ")).mapToLong(Long::parseLong).toArray();
-            members = Arrays.stream(numbers, 1, numbers.length)
+            members = Arrays.stream(numbers, 2, numbers.length)
                     .boxed()
                     .flatMap(pid -> ProcessHandle.of(pid).stream())
                     .toList();
-            line = next(pipe, numbers[0]);
+            // The first lines have waited in the pipe while this JVM started.
+            long waited = Math.clamp(System.currentTimeMillis() - numbers[0], 0, Math.max(0, numbers[1]));
+            line = next(pipe, numbers[1] - waited);
         }
-        new ProcessTree(members, args[0]).stop(() -> true, note -> {});
+        new ProcessTree(members, mark).stop(() -> true, note -> {});
     }
 
     /** Returns the next line, or an empty one if the pipe closes or the time runs out. */
-    private static String next(Scanner pipe, long millis) {
-        return CompletableFuture.supplyAsync(() -> pipe.hasNextLine() ? pipe.nextLine() : "")
+    private static String next(BufferedReader pipe, long millis) {
+        try {
+            // A line that has arrived counts even if no time is left.
+            if (pipe.ready()) {
+                return readLine(pipe);
+            }
+        } catch (IOException e) {
+            return "";
+        }
+        return CompletableFuture.supplyAsync(() -> readLine(pipe))
                 .completeOnTimeout("", millis, TimeUnit.MILLISECONDS)
                 .join();
+    }
+
+    private static String readLine(BufferedReader pipe) {
+        try {
+            return Objects.requireNonNullElse(pipe.readLine(), "");
+        } catch (IOException e) {
+            return "";
+        }
     }
 }

@@ -126,6 +126,7 @@ class ConsoleApplicationsIT {
 
                 visitor.run("setTimeout(() => location.assign(arguments[0]))", "/" + keyed.keyQuery() + "#/tree");
                 visitor.awaitText("zookeeper");
+                assertThat(visitor.text()).contains("Started as a").doesNotContain("a:b");
                 assertThat(visitor.run("return location.href")).isEqualTo(keyed.url() + "/#/tree");
 
                 visitor.open("tree", "zookeeper"); // a bookmark has no key

@@ -230,6 +230,14 @@ class ConsoleEnsembleIT {
         assertLogLevelCommand(browser.at(console.url()), ensemble.leader());
     }
 
+    @Test
+    void anOperatorChoosesTheMemberWhoseSettingsAreShown() {
+        Browser local = browser.at(console.url());
+        local.open("settings", "Member " + viewer);
+        local.run("document.querySelector(arguments[0]).click()", "main a[href$='member=" + viewer + "']");
+        local.awaitText("These are the settings of member " + viewer);
+    }
+
     private static void assertLogLevelCommand(Browser one, int member) throws IOException, InterruptedException {
         one.open("settings", "tickTime");
         one.fill("input[aria-label=Logger]", "com.example");

@@ -75,6 +75,8 @@ class ConsoleLocksIT {
             CompletableFuture<LockHandle> next =
                     Mutex.on(second, "/locks/orders").acquireAsync(Duration.ofMinutes(5));
             browser.open("locks?path=/locks/orders", "1 client is waiting");
+            assertThat((String) browser.run("return document.querySelector('.below a[href*=session]').hash"))
+                    .endsWith("0x" + Long.toHexString(client.sessionId()));
             browser.run("document.querySelector('tr.chosen button').click()");
             browser.awaitText("Equivalent command");
             String[] words = ((String) browser.run("return document.querySelector('dialog pre').textContent"))

@@ -97,15 +97,16 @@ class ConsoleTasksIT {
         browser.checkOnEachScreen("tasks");
         browser.click("Next");
         browser.awaitText("order-30");
-        browser.click("Next");
-        browser.awaitText("Page 3");
-        browser.click("Previous");
-        browser.awaitText("Page 2");
+        assertThat((String) browser.run("return location.hash"))
+                .as("the URL names the page")
+                .contains("after=");
+        browser.click("First");
+        browser.awaitText("order-11");
 
         browser.signIn();
         browser.fill(SEARCH, "order-1" + Keys.ENTER);
         browser.awaitText("order-11");
-        assertThat(browser.text()).doesNotContain("order-20", "Page");
+        assertThat(browser.text()).doesNotContain("order-20", "Next");
         browser.clickInRow("order-11", "Run now…");
         browser.confirm("Run this task now");
         browser.fill(SEARCH, "vip/ü+1 &key=2#" + Keys.ENTER);

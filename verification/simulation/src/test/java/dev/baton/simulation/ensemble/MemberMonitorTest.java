@@ -51,6 +51,26 @@ class MemberMonitorTest {
     }
 
     @Test
+    void anEarlierCrashDoesNotExplainAPause() {
+        SimServer witness = ensemble.servers().getFirst();
+        List<SimServer> others = ensemble.servers().subList(1, 3);
+        others.forEach(SimServer::crash);
+        ensemble.run(20 * Ensemble.SECOND);
+        others.forEach(SimServer::start);
+        ensemble.awaitAllServing();
+        ensemble.run(5 * Ensemble.SECOND);
+        SimServer paused = ensemble.leader().equals(witness) ? others.getFirst() : ensemble.leader();
+        int earlier = lost(witness, paused).size();
+
+        paused.pause(60 * Ensemble.SECOND);
+        ensemble.run(50 * Ensemble.SECOND);
+
+        assertThat(lost(witness, paused).stream().skip(earlier))
+                .isNotEmpty()
+                .allMatch(event -> event.contains("no answer"));
+    }
+
+    @Test
     void theLeaderReportsALostAndAReturnedMemberOnce() {
         SimServer leader = ensemble.leader();
         SimServer follower = ensemble.follower();
