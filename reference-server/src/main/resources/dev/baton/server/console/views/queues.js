@@ -17,7 +17,7 @@ export const initialState = () => ({ filter: '', failed: null, itemFilter: '', s
 export async function load({ api, ensemble, parameters, state }) {
   const answer = await readBelow(api, 'queues', parameters);
   const queue = answer.queues?.find((one) => one.queue === parameters.path);
-  const list = listOf(queue, parameters.list, state.failed);
+  const list = listOf(queue, parameters.list);
   const last = queue && state.failed?.path === queue.queue && state.failed.list === list ? state.failed : null;
   const failed = queue ? await loadFailedItems(api, queue, list, last) : null;
   const instances = failed?.items.length ? await readInstances(api, ensemble) : [];
@@ -25,11 +25,10 @@ export async function load({ api, ensemble, parameters, state }) {
   return { answer, instances, changes: { failed, ...selection, ...filterChanges(state, parameters.root) } };
 }
 
-/** Unless the URL chooses, a queue opens on a list that has items, and stays on it. */
-function listOf(queue, chosen, shown) {
-  const first = queue?.deadLetters === 0 && queue.failingSince ? 'retrying' : 'dead_letters';
-  const list = chosen ?? (shown && shown.path === queue?.queue ? shown.list : first);
-  return list === 'retrying' ? list : 'dead_letters';
+/** Unless the URL chooses, a queue opens on a list that has items. */
+function listOf(queue, chosen) {
+  const isRetrying = chosen ? chosen === 'retrying' : queue?.deadLetters === 0 && queue.failingSince;
+  return isRetrying ? 'retrying' : 'dead_letters';
 }
 
 export function View({ answer, instances }) {

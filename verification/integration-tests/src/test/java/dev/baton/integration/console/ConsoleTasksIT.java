@@ -102,6 +102,8 @@ class ConsoleTasksIT {
                 .contains("after=");
         browser.click("First");
         browser.awaitText("order-11");
+        browser.click("Next");
+        browser.awaitText("order-30");
 
         browser.signIn();
         browser.fill(SEARCH, "order-1" + Keys.ENTER);
