@@ -52,14 +52,17 @@ class MemberMonitorTest {
 
     @Test
     void anEarlierCrashDoesNotExplainAPause() {
-        SimServer witness = ensemble.servers().getFirst();
-        List<SimServer> others = ensemble.servers().subList(1, 3);
-        others.forEach(SimServer::crash);
+        SimServer witness = ensemble.servers().get(1);
+        SimServer paused = ensemble.servers().get(2);
+        paused.crash();
         ensemble.run(20 * Ensemble.SECOND);
-        others.forEach(SimServer::start);
+        paused.start();
         ensemble.awaitAllServing();
         ensemble.run(5 * Ensemble.SECOND);
-        SimServer paused = ensemble.leader().equals(witness) ? others.getFirst() : ensemble.leader();
+        assertThat(ensemble.leader()).isSameAs(witness);
+        witness.pause(20 * Ensemble.SECOND);
+        ensemble.run(30 * Ensemble.SECOND);
+        assertThat(ensemble.leader()).as("the member that has crashed before").isSameAs(paused);
         int earlier = lost(witness, paused).size();
 
         paused.pause(60 * Ensemble.SECOND);
