@@ -262,8 +262,6 @@ public final class MemberMonitor {
     public void onElectionConnectionOpened(long member) {
         peer(member).connected = true;
         peer(member).refused = false;
-        // A later loss must not be explained by the failure that has just ended.
-        peer(member).failure = NO_ANSWER;
         // The member may have restarted.
         peer(member).quorumFailure = null;
     }
@@ -313,6 +311,10 @@ public final class MemberMonitor {
         sender.heard = true;
         sender.heardNanos = server.nowNanos();
         sender.voting = isVote && isLeading();
+        if (!isVote && !sender.refused) {
+            // A later loss must not be explained by a failure that has ended.
+            sender.failure = NO_ANSWER;
+        }
         if (!isVote && (member == master || self == master)) {
             connecting = false;
             peer(master).quorumFailure = null;
