@@ -62,6 +62,7 @@ final class ItemChooser implements QueueWatch.Target {
     private final String path;
     private final QueueLayout layout;
     private final Comparator<String> order;
+    private final boolean allowsClaimsAhead;
     private final QueueClock clock;
     private final Runnable changed;
     private final QueueWatch watch;
@@ -100,6 +101,8 @@ final class ItemChooser implements QueueWatch.Target {
         this.path = layout.path;
         this.layout = layout;
         this.order = options.order().comparator();
+        // In another order, a new item would have to overtake those that were claimed ahead.
+        this.allowsClaimsAhead = options.order().isByArrival() && options.maxAttempts() > 1;
         // A clock checks itself at most once a minute. The checks here can detect only a slow clock, so they must not
         // displace the more thorough ones of puts and claims.
         this.clock = new QueueClock(client, path, options.clockMillis());
@@ -119,9 +122,13 @@ final class ItemChooser implements QueueWatch.Target {
 
     // ---- choosing ----
 
-    /** Reserves the next item for one of the given number of calls, or returns null if they must wait. */
+    /**
+     * Reserves the next item for one of the given number of calls, or returns null if they must wait.
+     *
+     * @param ahead whether they claim ahead, and so must stop at an item that has been claimed before
+     */
     @Nullable
-    Choice reserveNext(int calls) {
+    Choice reserveNext(int calls, boolean ahead) {
         index.advanceTo(clock.nowMillis());
         if (!index.hasFree() || System.nanoTime() - othersFirstUntilNanos >= 0) {
             index.admitBlocked();
@@ -130,7 +137,7 @@ final class ItemChooser implements QueueWatch.Target {
             return null;
         }
         index.restoreDeferredIfNoneFree();
-        WaitingLine.Turn turn = line.nextTurn(calls);
+        WaitingLine.Turn turn = line.nextTurn(calls, item -> !ahead || !index.hasAttempts(item));
         if (turn == null) {
             return null;
         }
@@ -140,6 +147,18 @@ final class ItemChooser implements QueueWatch.Target {
         BooleanSupplier sameGeneration = () -> generation == watch.generation() && !watch.isClosed();
         return new Choice(
                 turn.item(), turn.ticket(), index.incarnation(), index.hasAttempts(turn.item()), sameGeneration);
+    }
+
+    /** Returns how many items may be claimed ahead: those that are left after the given calls and all other clients' tickets. */
+    int backlog(int calls) {
+        String first = index.firstFree();
+        if (!allowsClaimsAhead || first == null || index.hasAttempts(first) || waits > 0 || !mayClaim()) {
+            return 0;
+        }
+        // An item that may crash the process again should take no others with it.
+        return CrashRetrySlot.of(context).item() != null
+                ? 0
+                : Math.max(0, index.free().size() - calls - line.rivals());
     }
 
     private boolean mayClaim() {
@@ -218,6 +237,11 @@ final class ItemChooser implements QueueWatch.Target {
     private void restoreItemsSetAside() {
         index.restoreSetAside();
         changed.run();
+    }
+
+    /** See {@link QueueIndex#isClaimable}. */
+    boolean isClaimable(Choice choice) {
+        return index.isClaimable(choice.item());
     }
 
     /** Returns the notes of the item's elapsed retry delays. */

@@ -12,12 +12,15 @@ import dev.baton.recipes.queue.ClaimOutcome.Failed;
 import dev.baton.recipes.queue.ClaimOutcome.Lost;
 import dev.baton.recipes.queue.ClaimOutcome.Taken;
 import dev.baton.recipes.queue.ItemChooser.Choice;
+import dev.baton.recipes.queue.WaitingCalls.Call;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The way of a {@link WorkQueue}'s item to a consumer, in four steps:
@@ -30,7 +33,8 @@ import java.util.function.Supplier;
  * </ol>
  *
  * <p>{@link WaitingCalls} owns the calls, {@link ItemChooser} this client's picture of the queue, and each
- * {@link ItemClaim} the znodes of one claim. Confined to the event loop, unless a method says otherwise.
+ * {@link ItemClaim} the znodes of one claim. A consumer's {@link ItemFeed} makes its calls. Confined to the event loop,
+ * unless a method says otherwise.
  */
 final class ItemDispatcher<T> {
     private static final SafeLogger LOG = SafeLogger.of(WorkQueue.class);
@@ -44,19 +48,12 @@ final class ItemDispatcher<T> {
     private final QueueClock clock;
     private final QueueWriter writer;
     private final DeadLetterStore<T> deadLetters;
-    private final WaitingCalls<WorkItem<T>, Take> calls;
+    private final WaitingCalls<WorkItem<T>, Call<WorkItem<T>>> calls;
     private final ItemChooser chooser;
     private final OpenClaims openClaims;
+    private final List<ItemFeed<T>> feeds = new ArrayList<>();
 
     private volatile boolean closed;
-
-    private final class Take extends WaitingCalls.Call<WorkItem<T>> {
-        final boolean forHandler;
-
-        Take(boolean forHandler) {
-            this.forHandler = forHandler;
-        }
-    }
 
     ItemDispatcher(
             WorkQueue<T> queue,
@@ -80,24 +77,37 @@ final class ItemDispatcher<T> {
         this.openClaims = new OpenClaims(context);
     }
 
-    /**
-     * Starts a call that waits up to the timeout for an item.
-     *
-     * @param forHandler whether a {@link WorkQueueConsumer} makes the call
-     */
-    CompletableFuture<Optional<WorkItem<T>>> take(Duration timeout, boolean forHandler) {
+    /** Starts a call of {@code take} or {@code poll}, which waits up to the timeout for an item. */
+    CompletableFuture<Optional<WorkItem<T>>> take(Duration timeout) {
         openClaims.start();
-        Take call = new Take(forHandler);
-        // A consumer makes only one call for each of its handlers, so it keeps working during a burst of other calls.
-        return forHandler ? calls.add(call, timeout) : calls.addWhenRoom(call, timeout);
+        return calls.addWhenRoom(new Call<>(), timeout);
+    }
+
+    /** Creates the feed of a consumer with the given number of handlers. May be called on any thread. */
+    ItemFeed<T> newFeed(int handlers) {
+        ItemFeed<T> feed = new ItemFeed<>(context, layout.path, this, handlers);
+        context.execute(() -> feeds.add(feed));
+        return feed;
+    }
+
+    /** Starts the call of an idle handler. It needs no room, so a consumer keeps working during a burst of other calls. */
+    void add(ItemFeed<T>.Request request) {
+        openClaims.start();
+        calls.addWithoutTimeout(request);
+    }
+
+    /** See {@link ItemChooser#waitUntil}. */
+    void waitUntil(CompletableFuture<?> future) {
+        chooser.waitUntil(future);
     }
 
     // ---- 1. choose ----
 
     /** Pairs the waiting calls with free items. Runs whenever either may have changed. */
-    private void choose() {
+    void choose() {
+        feeds.forEach(ItemFeed::adjust);
         while (calls.size() > 0) {
-            Choice choice = chooser.reserveNext(calls.size());
+            Choice choice = chooser.reserveNext(calls.size(), /* ahead= */ false);
             if (choice == null) {
                 break;
             }
@@ -108,12 +118,39 @@ final class ItemDispatcher<T> {
         if (chooser.isDrained()) {
             calls.expire();
         }
-        chooser.waitForItems(calls.size());
+        chooser.waitForItems(calls.size() + claimAhead());
+    }
+
+    /** Claims items that no waiting call can take, and returns how many more such claims wait for their turns. */
+    private int claimAhead() {
+        int waiting = 0;
+        for (ItemFeed<T> feed : feeds) {
+            int room = feed.room();
+            int wanted = room <= 0 ? 0 : Math.min(room, chooser.backlog(calls.size() + waiting));
+            for (; wanted > 0 && calls.size() == 0; wanted--) {
+                Choice choice = chooser.reserveNext(wanted, /* ahead= */ true);
+                if (choice == null) {
+                    break;
+                }
+                new Delivery(feed.requestAhead(), choice).claim();
+            }
+            waiting += wanted;
+        }
+        return waiting;
+    }
+
+    /** Forgets a feed that has been closed. */
+    void remove(ItemFeed<T> feed) {
+        feeds.remove(feed);
     }
 
     /** The remaining steps, for one chosen item. */
     final class Delivery {
-        private final Take call;
+        private final Call<WorkItem<T>> call;
+
+        /** The same call, if it is a consumer's. */
+        private final ItemFeed<T>.@Nullable Request request;
+
         private final Choice choice;
         private final ItemClaim claim;
         private final long startNanos = System.nanoTime();
@@ -122,18 +159,56 @@ final class ItemDispatcher<T> {
          * Completes when this client no longer has a claim on the item, and is not requesting one. If the application
          * holds the item when the session is lost, {@link OpenClaims} completes it.
          */
-        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+        final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-        private Delivery(Take call, Choice choice) {
+        private CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
+        private boolean acknowledged;
+        private boolean returned;
+
+        private Delivery(Call<WorkItem<T>> call, Choice choice) {
             this.call = call;
+            this.request = call instanceof ItemFeed<T>.Request ofFeed ? ofFeed : null;
             this.choice = choice;
             this.claim = new ItemClaim(context.client(), layout, clock, choice, options.maxAttempts());
             ended.thenRun(() -> chooser.unreserve(choice));
         }
 
+        /** Returns whether the item has been claimed before. */
+        boolean isRepeated() {
+            return choice.hasAttempts();
+        }
+
+        /** Returns whether this is the item's first attempt and not its last, so that a crash cannot make it a dead letter. */
+        boolean canSpareAttempt() {
+            return claim.attempts().count() == 1 && options.maxAttempts() > 1;
+        }
+
+        /** Returns whether the item may still go to a handler. A change of the connection may have hidden a pause. */
+        boolean isStillWanted() {
+            return choice.sameGeneration().getAsBoolean() && !chooser.isPaused() && !context.isClosing();
+        }
+
+        /** Returns whether the acknowledgment has been requested. */
+        boolean isAcknowledged() {
+            return acknowledged;
+        }
+
+        /** Returns whether the item was released, or has failed without a backoff, so that it keeps its place. */
+        boolean isReturned() {
+            return returned;
+        }
+
+        /** Returns a future that completes, never exceptionally, when a settlement in progress has ended. */
+        CompletableFuture<Void> settled() {
+            return settled;
+        }
+
         // ---- 2. claim ----
 
         private void claim() {
+            if (request != null) {
+                request.claiming(this);
+            }
             claim.prepare()
                     .thenCompose(prepared -> {
                         if (call.result.isDone() || !chooser.confirm(choice, claim.retriesCrash(), ended)) {
@@ -151,12 +226,25 @@ final class ItemDispatcher<T> {
             chooser.claimEnded(choice, outcome);
             if (outcome instanceof Taken taken) {
                 handOver(taken.data());
-            } else if (outcome instanceof Failed failed && !failed.retry()) {
-                end();
+                return;
+            }
+            end();
+            if (request != null && chooser.isClaimable(choice)) {
+                request.missed();
+            }
+            if (outcome instanceof Failed failed && !failed.retry()) {
                 call.stop(failed.error());
             } else {
-                end();
+                tryAnotherItem();
+            }
+        }
+
+        /** Makes the call wait again. A feed decides anew whether it needs an item. */
+        private void tryAnotherItem() {
+            if (request == null) {
                 calls.enqueue(call);
+            } else {
+                call.stop(null);
             }
         }
 
@@ -175,7 +263,7 @@ final class ItemDispatcher<T> {
                 return;
             }
             WorkItem<T> item = new WorkItem<>(context, this, claim, content, codec, options.order(), writer);
-            if (!call.forHandler) {
+            if (request == null) {
                 openClaims.takenByApplication(ended, item);
             }
             // Nobody else would release the item if the client is closing, because it has already released those that
@@ -183,7 +271,7 @@ final class ItemDispatcher<T> {
             // servers have ordered before the claim is known by now, because watch events arrive before replies.
             if (context.isClosing() || chooser.isPaused() || !call.result.complete(Optional.of(item))) {
                 item.release();
-                calls.enqueue(call);
+                tryAnotherItem();
             }
         }
 
@@ -196,7 +284,7 @@ final class ItemDispatcher<T> {
             claim.release().thenRun(() -> {
                 chooser.skip(choice);
                 end();
-                calls.enqueue(call);
+                tryAnotherItem();
             });
         }
 
@@ -205,7 +293,7 @@ final class ItemDispatcher<T> {
             settle(() -> deadLetters.add(claim, claim.attempts(), /* reported= */ false))
                     .whenComplete((done, error) -> {
                         if (error == null || error instanceof LockLostException || Failed.isTransient(error)) {
-                            calls.enqueue(call);
+                            tryAnotherItem();
                         } else {
                             chooser.defer(choice);
                             call.stop(error);
@@ -218,11 +306,18 @@ final class ItemDispatcher<T> {
         /**
          * Removes the item.
          *
-         * @param takesNext whether the caller takes another item without waiting for the result, in which case the same
-         *     transaction can put it in the waiting line
+         * @param takesNext whether its handler goes on without waiting for the result, in which case the same
+         *     transaction can get a place in the waiting line for the next claim
          */
         CompletableFuture<Void> ack(boolean takesNext) {
-            return settle(() -> takesNext ? chooser.joinLineWith(claim::ack, calls.size()) : claim.ack(List.of()));
+            acknowledged = true;
+            boolean joins = takesNext && request != null && request.expectsSuccessor(chooser.backlog(calls.size()) > 0);
+            CompletableFuture<Void> result =
+                    settle(() -> joins ? chooser.joinLineWith(claim::ack, calls.size()) : claim.ack(List.of()));
+            if (request != null) {
+                request.acknowledging(settled);
+            }
+            return result;
         }
 
         /** Schedules a retry, or dead-letters the item if this was its last attempt. */
@@ -235,6 +330,7 @@ final class ItemDispatcher<T> {
             Duration backoff = options.backoff(failed.count());
             List<String> yielders = chooser.yieldersAfterFailure(claim.earlierYielders());
             long dueMillis = backoff.isZero() ? clock.nowMillis() : clock.dueMillisAfter(backoff);
+            returned = backoff.isZero();
             boolean immediate = backoff.isZero() && yielders.isEmpty();
             return settle(() -> claim.retryAt(immediate ? 0 : dueMillis, yielders, failed));
         }
@@ -260,6 +356,7 @@ final class ItemDispatcher<T> {
 
         /** Gives the item back without counting the attempt. The future never fails. */
         CompletableFuture<Void> release() {
+            returned = true;
             CompletableFuture<Void> released = claim.release().thenRun(this::end);
             // The next call would otherwise get a later item while the deletion of the claim is still in flight.
             chooser.waitUntil(released);
@@ -275,6 +372,7 @@ final class ItemDispatcher<T> {
         private CompletableFuture<Void> settle(
                 Supplier<CompletableFuture<?>> settlement, Supplier<CompletableFuture<Void>> giveUp) {
             CompletableFuture<Void> result = new CompletableFuture<>();
+            settled = result.exceptionally(error -> null);
             Futures.futureOf(() -> settlement.get().thenRun(this::end)).whenComplete((done, error) -> {
                 if (error == null) {
                     result.complete(null);
@@ -301,6 +399,7 @@ final class ItemDispatcher<T> {
             openClaims.close();
             calls.close();
             chooser.close();
+            feeds.forEach(ItemFeed::adjust);
         });
     }
 

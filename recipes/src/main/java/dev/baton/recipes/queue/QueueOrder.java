@@ -63,6 +63,10 @@ public final class QueueOrder<T> {
                 item -> Arguments.inEpochMillis("due time", dueTime.apply(item)).toEpochMilli());
     }
 
+    boolean isByArrival() {
+        return kind == Kind.ARRIVAL;
+    }
+
     boolean hasDueTimes() {
         return kind == Kind.DUE_TIME;
     }

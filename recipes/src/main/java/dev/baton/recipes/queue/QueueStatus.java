@@ -15,9 +15,9 @@ import java.util.concurrent.CompletableFuture;
  * @param path the path of the queue
  * @param depth the number of items, including claimed and delayed ones, and dead letters that stay in the queue
  *     for lack of room
- * @param claimed the number of items that consumers hold
+ * @param claimed the number of items that consumers hold, including those that were claimed ahead and wait for a handler
  * @param idleConsumers the number of consumers that wait for an item, up to 64 for each queue object. Curator's
- *     consumers are not included. During a backlog, handlers that are about to finish may be counted too
+ *     consumers are not included.
  * @param delayed the number of items that are not due yet, because of a delay or a backoff
  * @param oldest when the oldest item that is not delayed was added, by the server's clock
  * @param deadLetters the number of dead letters
@@ -54,7 +54,7 @@ public record QueueStatus(
                                         layout.path,
                                         items.count(),
                                         items.claimed(),
-                                        tickets.join().size(),
+                                        items.idle(tickets.join().size(), listed.join().paused),
                                         items.count() - items.due().size() - items.parked(),
                                         oldest,
                                         DeadLetterStore.count(dead.join()) + items.parked(),
@@ -73,6 +73,11 @@ public record QueueStatus(
                     (int) listing.items.stream().filter(listing::isClaimed).count();
             int parked = (int) listing.items.stream().filter(listing::isParked).count();
             return new Items(listing.items.size(), claimed, parked, listing.due(nowMillis));
+        }
+
+        /** Returns how many of the tickets are those of idle consumers. During a backlog, busy ones have tickets too. */
+        int idle(int tickets, boolean paused) {
+            return paused || claimed == 0 ? tickets : Math.max(0, tickets - Math.max(0, due.size() - claimed));
         }
     }
 

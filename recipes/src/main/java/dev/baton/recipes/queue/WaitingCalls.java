@@ -28,7 +28,7 @@ final class WaitingCalls<R, C extends WaitingCalls.Call<R>> {
     static class Call<R> {
         final CompletableFuture<Optional<R>> result = new CompletableFuture<>();
 
-        /** The call's place in the order of arrival, which {@link WaitingCalls#add} assigns. */
+        /** The call's place in the order of arrival, which {@link WaitingCalls} assigns. */
         long number;
 
         /**
@@ -81,13 +81,7 @@ final class WaitingCalls<R, C extends WaitingCalls.Call<R>> {
      * cannot miss an item that was put before it.
      */
     CompletableFuture<Optional<R>> add(C call, Duration timeout) {
-        call.number = calls++;
-        call.result.whenComplete((item, error) -> {
-            expiring.remove(call);
-            if (waiting.remove(call)) {
-                context.execute(changed);
-            }
-        });
+        register(call);
         if (timeout.isZero()) {
             client.syncAsync(path).whenComplete((synced, error) -> {
                 if (error != null) {
@@ -107,6 +101,21 @@ final class WaitingCalls<R, C extends WaitingCalls.Call<R>> {
             Waits.onWaitTimeout(client, call.result, timeout, finalCheck, () -> call.stop(null));
         }
         return call.result;
+    }
+
+    void addWithoutTimeout(C call) {
+        register(call);
+        enqueue(call);
+    }
+
+    private void register(C call) {
+        call.number = calls++;
+        call.result.whenComplete((item, error) -> {
+            expiring.remove(call);
+            if (waiting.remove(call)) {
+                context.execute(changed);
+            }
+        });
     }
 
     private void markExpiring(C call) {

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -215,9 +216,14 @@ final class WaitingLine {
         }
     }
 
+    /** Returns the number of other clients' tickets. */
+    int rivals() {
+        return (int) tickets.values().stream().filter(Ticket::isRival).count();
+    }
+
     /** Returns whether another client is waiting in line, or has recently claimed an item. */
     boolean hasOtherConsumers() {
-        return isInFuture(contendedUntil) || tickets.values().stream().anyMatch(Ticket::isRival);
+        return isInFuture(contendedUntil) || rivals() > 0;
     }
 
     /**
@@ -246,9 +252,10 @@ final class WaitingLine {
      * Begins this client's next turn, or returns null if it must wait. The caller reserves the item in the index.
      *
      * @param calls the number of waiting calls
+     * @param accepts whether they can take an item. If not, they do not get a later one either
      */
     @Nullable
-    Turn nextTurn(int calls) {
+    Turn nextTurn(int calls, Predicate<String> accepts) {
         if (isInFuture(claimEventsUntil)) {
             return null;
         }
@@ -256,8 +263,11 @@ final class WaitingLine {
         for (Ticket ticket : tickets.values()) {
             if (ticket.isIdle()) {
                 String item = itemBehind(ahead);
-                ticket.inUse = item != null;
-                return item == null ? null : new Turn(item, ticket.name);
+                if (item == null || !accepts.test(item)) {
+                    return null;
+                }
+                ticket.inUse = true;
+                return new Turn(item, ticket.name);
             }
             // Do not count our own tickets that are in use, because their items no longer count as free.
             if (ticket.isRival()) {
@@ -268,7 +278,7 @@ final class WaitingLine {
         // cannot be created at the moment. A call whose ticket is on its way waits for it, or it would be left over.
         boolean needsTicket = !ahead.isEmpty() || creating >= calls || isInFuture(contendedUntil);
         String item = needsTicket && !isInFuture(disabledUntil) ? null : itemBehind(new ArrayList<>());
-        return item == null ? null : new Turn(item, null);
+        return item == null || !accepts.test(item) ? null : new Turn(item, null);
     }
 
     /**

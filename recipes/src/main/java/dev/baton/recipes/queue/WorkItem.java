@@ -275,9 +275,9 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         return committed;
     }
 
-    /** See {@link ItemDispatcher.Delivery#ack}. */
-    CompletableFuture<Void> ackAsync(boolean takesNext) {
-        return settle(() -> delivery.ack(takesNext));
+    /** Acknowledges the item for a handler that has returned. See {@link ItemDispatcher.Delivery#ack}. */
+    CompletableFuture<Void> ackAndGoOn() {
+        return settle(() -> delivery.ack(/* takesNext= */ true));
     }
 
     /**

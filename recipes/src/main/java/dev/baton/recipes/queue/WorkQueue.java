@@ -84,7 +84,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     private final ItemFinder finder;
     private final DeadLetterStore<T> deadLetters;
     private final Retries<T> retries;
-    private final ItemDispatcher<T> dispatcher;
+    final ItemDispatcher<T> dispatcher;
 
     private WorkQueue(BatonClient client, String path, DataCodec<T> codec, WorkQueueOptions<? super T> options) {
         this.context = RecipeContext.of(client);
@@ -148,6 +148,11 @@ public final class WorkQueue<T> implements AutoCloseable {
      * letter. The consumer survives disconnections and session expiry, and starts a handler only on an item that is
      * held. If the session expires during {@code handle}, another consumer can get the same item immediately, so call
      * {@link WorkItem#requireHeld()} before steps that must not happen twice.
+     *
+     * <p>During a backlog, a consumer with quick handlers claims up to three items ahead for each, and starts them
+     * without waiting for the previous acknowledgments. A crash can therefore repeat up to four items for each handler,
+     * and costs each waiting one an attempt. This applies only to first attempts that are not the last, in a queue that
+     * is ordered by arrival. Items that no handler starts within a second go back to the queue.
      *
      * <p>The handler must not close its item, which would release it without counting the attempt.
      *
@@ -324,7 +329,7 @@ public final class WorkQueue<T> implements AutoCloseable {
         Arguments.positive(timeout);
         return context.callNow(
                 () -> Futures.mapped(
-                        dispatcher.take(timeout, /* forHandler= */ false),
+                        dispatcher.take(timeout),
                         found -> found.orElseThrow(
                                 () -> Failures.waitedTooLong("take", path, client, "no item", timeout)),
                         WorkItem::release),
@@ -358,8 +363,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Optional<WorkItem<T>>> pollAsync(Duration timeout) {
         Arguments.notNegative("timeout", timeout);
-        return context.callNow(
-                () -> dispatcher.take(timeout, /* forHandler= */ false), item -> item.ifPresent(WorkItem::release));
+        return context.callNow(() -> dispatcher.take(timeout), item -> item.ifPresent(WorkItem::release));
     }
 
     /**
@@ -393,8 +397,8 @@ public final class WorkQueue<T> implements AutoCloseable {
 
     /**
      * Pauses the queue for the consumers of all instances, until {@link #resume}, also across restarts. Once this call
-     * has returned, no further item is claimed for a handler, {@code take} or {@code poll}. Items that were claimed before
-     * are finished as usual, and the others use up no attempt.
+     * has returned, no further item is claimed for a handler, {@code take} or {@code poll}. Running handlers finish
+     * as usual. Items that were claimed ahead go back to the queue, and no item uses up an attempt.
      *
      * <p>Puts go on, up to the queue's size limit. The consumers of Curator and of earlier releases ignore the pause.
      *

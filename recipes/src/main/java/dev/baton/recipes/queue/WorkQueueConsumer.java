@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,12 +36,9 @@ import org.jspecify.annotations.Nullable;
  * immediately, and waits for them only up to its close timeout. After that, their items stay claimed until the session
  * expires.
  */
-@SuppressWarnings("UndefinedEquals") // its collection of futures compares them by identity
 public final class WorkQueueConsumer implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(WorkQueueConsumer.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
-    private static final long LEASE_CHECK_MILLIS = 20;
-    private static final Duration FOREVER = Duration.ofDays(10_000);
 
     final WorkQueue<?> queue;
 
@@ -50,26 +49,13 @@ public final class WorkQueueConsumer implements AutoCloseable {
     private final FailureLog takeFailures;
     private final List<Thread> threads = new ArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final CountDownLatch running;
+    private final ItemFeed<?> feed;
+    private final AtomicInteger running;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-    private final Set<CompletableFuture<?>> takes = ConcurrentHashMap.newKeySet();
     private final Set<WorkItem<?>> activeItems = ConcurrentHashMap.newKeySet();
 
     /** Whether a shutdown has interrupted the handlers, or is about to. */
     private volatile boolean aborted;
-
-    /**
-     * How a thread's item leaves this consumer.
-     *
-     * @param settled completes when the item is settled or released, and never fails
-     * @param overlaps whether the next item may be claimed before that. Only an acknowledgment allows it, because after
-     *     a failure or a release, the same item may be the next one
-     */
-    private record Outcome(CompletableFuture<Void> settled, boolean overlaps) {
-        static Outcome none() {
-            return new Outcome(CompletableFuture.completedFuture(null), /* overlaps= */ false);
-        }
-    }
 
     <T> WorkQueueConsumer(
             RecipeContext context,
@@ -85,9 +71,11 @@ public final class WorkQueueConsumer implements AutoCloseable {
         this.options = options;
         this.takeFailures = new FailureLog(LOG, path);
 
-        this.running = new CountDownLatch(concurrency);
+        this.running = new AtomicInteger(concurrency);
+        ItemFeed<T> items = source.newFeed(concurrency);
+        this.feed = items;
         for (int i = 1; i <= concurrency; i++) {
-            threads.add(context.newThread("baton-consumer-" + path + "-" + i, () -> run(source, handler)));
+            threads.add(context.newThread("baton-consumer-" + path + "-" + i, () -> run(items.new Handler(), handler)));
         }
     }
 
@@ -118,69 +106,46 @@ public final class WorkQueueConsumer implements AutoCloseable {
 
     private void stopTaking() {
         closed.countDown();
-        takes.forEach(take -> take.cancel(false));
+        context.execute(feed::close);
     }
 
     private boolean isClosed() {
         return closed.getCount() == 0;
     }
 
-    private <T> void run(ItemDispatcher<T> source, ItemHandler<T> handler) {
-        Outcome previous = Outcome.none();
+    private <T> void run(ItemFeed<T>.Handler slot, ItemHandler<T> handler) {
         try {
             while (!isClosed()) {
-                try {
-                    WorkItem<T> item = takeAfter(previous, source);
-                    if (item != null) {
-                        previous =
-                                awaitStart(item, previous) ? process(item, handler) : releaseUnstarted(item, previous);
+                next(slot).ifPresent(item -> {
+                    // Clear any stale interrupt before checking isClosed(). A later interrupt comes from close(), and
+                    // must reach the handler.
+                    boolean unused = Thread.interrupted();
+                    if (isClosed()) {
+                        item.release();
+                    } else {
+                        process(item, handler);
                     }
-                } catch (InterruptedException e) {
-                    // Only close() stops a consumer, so keep running. Any other interrupt was meant for a handler that
-                    // has already returned.
-                    LOG.debug("a consumer thread was interrupted path={} closed={}", path, isClosed());
-                }
+                });
             }
-            previous.settled().join();
         } finally {
-            running.countDown();
-            if (running.getCount() == 0) {
-                stopped.complete(null);
+            if (running.decrementAndGet() == 0) {
+                context.execute(() -> Futures.forward(feed.drained(), stopped));
             }
         }
     }
 
-    /**
-     * Takes an item once the previous one is settled, or in the same round trip as its acknowledgment. Returns null if
-     * that fails or the consumer is closed.
-     */
-    private <T> @Nullable WorkItem<T> takeAfter(Outcome previous, ItemDispatcher<T> source)
-            throws InterruptedException {
-        CompletableFuture<Void> ready =
-                previous.overlaps() ? CompletableFuture.completedFuture(null) : previous.settled();
-        // The event loop goes from one step to the next, so that this thread is woken only once for each item.
-        // Cancelling the take cancels only the empty stage between them, and not the settlement.
-        CompletableFuture<Optional<WorkItem<T>>> take = context.callNow(
-                () -> Futures.composed(
-                        ready.thenRunAsync(() -> {}, context::runOnLoop),
-                        done -> source.take(FOREVER, /* forHandler= */ true)),
-                late -> late.ifPresent(WorkItem::release));
-        takes.add(take);
+    /** Waits for an item that may start. Only closing the feed ends the wait, and not an interrupt. */
+    private <T> Optional<WorkItem<T>> next(ItemFeed<T>.Handler slot) {
         try {
-            if (isClosed()) {
-                take.cancel(false); // close() may have run before it could see and cancel this call
-            }
-            return Futures.await(take).orElseThrow();
-        } catch (RuntimeException e) {
-            takeFailed(source, e);
-            return null;
-        } finally {
-            takes.remove(take);
+            return slot.next().join();
+        } catch (CompletionException e) {
+            takeFailed(CallbackFuture.unwrapped(e));
+            return Optional.empty();
         }
     }
 
     /** Runs the handler, and begins to settle or release its item. */
-    private <T> Outcome process(WorkItem<T> item, ItemHandler<T> handler) {
+    private <T> void process(WorkItem<T> item, ItemHandler<T> handler) {
         activeItems.add(item);
         if (aborted) {
             item.stop(); // abortHandlers() may have run before it could see this item
@@ -188,23 +153,27 @@ public final class WorkQueueConsumer implements AutoCloseable {
         if (handler instanceof TransactionalHandler transactional) {
             item.beginDeferral(transactional);
         }
-        AtomicReference<Outcome> finishedInTrace = new AtomicReference<>();
+        AtomicBoolean finishedInTrace = new AtomicBoolean();
         Throwable failure = null;
         try {
             if (handler instanceof TracedHandler traced) {
-                traced.handleInTrace(item, e -> finishedInTrace.set(finish(item, e)));
+                traced.handleInTrace(item, e -> {
+                    finish(item, e);
+                    finishedInTrace.set(true);
+                });
             } else {
                 handler.handle(item);
             }
         } catch (Throwable e) {
             failure = e;
         }
-        Outcome finished = finishedInTrace.get();
-        return finished != null ? finished : finish(item, failure);
+        if (!finishedInTrace.get()) {
+            finish(item, failure);
+        }
     }
 
     /** Logs how the handler has ended, and settles or releases its item. */
-    private Outcome finish(WorkItem<?> item, @Nullable Throwable failure) {
+    private void finish(WorkItem<?> item, @Nullable Throwable failure) {
         // Neither the exception nor the interrupt flag tells whether a shutdown has cut the work short, because the
         // handler may have swallowed both. A closing client also makes isHeld() false before the interrupt arrives.
         boolean cutShort = aborted || context.isClosing();
@@ -216,7 +185,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
                 LOG.errorOrWarn(
                         !cutShort, "a queue handler failed after it had acknowledged its item item={}", item, failure);
             }
-            return settle(item, null);
+            settle(item, null);
+            return;
         }
         if (ackCommitted != null && failure == null) {
             failure = new IllegalStateException("the item was acknowledged in a transaction that did not commit");
@@ -230,73 +200,48 @@ public final class WorkQueueConsumer implements AutoCloseable {
                     cutShort ? "was interrupted by the shutdown" : "returned after its lease had run out",
                     item,
                     failure);
-            return new Outcome(release(item), /* overlaps= */ false);
+            item.release();
+        } else if (failure instanceof HandlerNotStartedException reason) {
+            putBack(item, reason);
+        } else {
+            settle(item, failure);
         }
-        return failure instanceof HandlerNotStartedException reason ? putBack(item, reason) : settle(item, failure);
     }
 
-    private Outcome putBack(WorkItem<?> item, HandlerNotStartedException reason) {
+    private void putBack(WorkItem<?> item, HandlerNotStartedException reason) {
         LOG.debug("a handler could not start; the attempt does not count item={} reason={}", item, reason.getMessage());
-        CompletableFuture<Void> settled = CallbackFuture.awaited(item.putBackAsync(String.valueOf(reason.getMessage())))
+        var unused = CallbackFuture.awaited(item.putBackAsync(String.valueOf(reason.getMessage())))
                 .exceptionally(error -> {
                     takeFailures.failed("cannot delay an item whose handler could not start", error);
                     return null;
                 });
-        return new Outcome(settled, /* overlaps= */ false);
-    }
-
-    /**
-     * Waits until the previous item is settled, and this one's lease is long enough to start a handler. Returns false if
-     * the session is lost or the consumer is closed first.
-     */
-    private boolean awaitStart(WorkItem<?> item, Outcome previous) {
-        long warnAtNanos = System.nanoTime() + client.sessionTimeout().toNanos();
-        while (true) {
-            // Clear any stale interrupt before checking isClosed(). A later interrupt comes from close(), and must
-            // reach the handler.
-            Thread.interrupted();
-            if (isClosed()
-                    || client.sessionId() != item.session()
-                    || client.state().isFinal()) {
-                return false;
-            }
-            // Replies arrive in order, so the previous acknowledgment is still open only if it had to be retried.
-            boolean hasLease = item.hasLeaseForHandler();
-            if (hasLease && previous.settled().isDone()) {
-                return true;
-            }
-            if (!hasLease && System.nanoTime() - warnAtNanos > 0) {
-                takeFailures.warn("cannot start a handler, because writes are too slow to renew the session lease;"
-                        + " reduce the load or raise the session timeout");
-            }
-            try {
-                boolean unused = closed.await(LEASE_CHECK_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (InterruptedException e) {
-                // the next round checks whether the interrupt came from close()
-            }
-        }
     }
 
     /**
      * Handles a failed take, for example when the server denies access to the queue. Transient failures do not get
      * here, because a take without a timeout retries them as long as the queue and the client are open.
      */
-    private void takeFailed(ItemDispatcher<?> source, RuntimeException error) throws InterruptedException {
+    private void takeFailed(Throwable error) {
         if (isClosed()) {
             return;
         }
-        if (source.isClosed() || client.state().isFinal()) {
+        if (queue.dispatcher.isClosed() || client.state().isFinal()) {
             LOG.info("stopping the consumer because the queue or the client was closed path={}", path);
-            closed.countDown();
+            stopTaking();
             return;
         }
         // Back off only briefly, because the cause can be a single unreadable item that must not hold up the others.
         takeFailures.failed("cannot take an item; retrying every second", error);
-        boolean unused = closed.await(1, TimeUnit.SECONDS);
+        try {
+            boolean unused = closed.await(1, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            // Only close() stops a consumer. Any other interrupt was meant for a handler that has already returned.
+            LOG.debug("a consumer thread was interrupted path={} closed={}", path, isClosed());
+        }
     }
 
     /** Acknowledges or fails an item whose handler has run its course. */
-    private Outcome settle(WorkItem<?> item, @Nullable Throwable failure) {
+    private void settle(WorkItem<?> item, @Nullable Throwable failure) {
         boolean last = !item.hasEnded() && item.attempt() >= options.maxAttempts();
         if (failure != null) {
             String attempt = RetryBackoff.describeAttempt(item.attempt(), options.maxAttempts());
@@ -310,10 +255,10 @@ public final class WorkQueueConsumer implements AutoCloseable {
         }
         if (item.hasEnded()) {
             // The handler has already acknowledged, failed, postponed or released the item.
-            return Outcome.none();
+            return;
         }
-        CompletableFuture<Void> settled = CallbackFuture.awaited(
-                        failure == null ? item.ackAsync(!isClosed()) : item.failAsync(failure, /* reported= */ last))
+        var unused = CallbackFuture.awaited(
+                        failure == null ? item.ackAndGoOn() : item.failAsync(failure, /* reported= */ last))
                 .exceptionally(error -> {
                     LOG.warn(
                             failure == null
@@ -323,7 +268,6 @@ public final class WorkQueueConsumer implements AutoCloseable {
                             error);
                     return null;
                 });
-        return new Outcome(settled, /* overlaps= */ failure == null);
     }
 
     private String consequenceOfFailure(WorkItem<?> item) {
@@ -333,21 +277,6 @@ public final class WorkQueueConsumer implements AutoCloseable {
         return item.attempt() < options.maxAttempts()
                 ? "the item will be retried in " + Durations.format(options.backoff(item.attempt()))
                 : "the item will not be retried and becomes a dead letter";
-    }
-
-    /**
-     * Releases an item. The future waits for the release if the client is connected. If the session were closed first,
-     * the attempt would count as a crash.
-     */
-    private CompletableFuture<Void> release(WorkItem<?> item) {
-        CompletableFuture<Void> released = new CompletableFuture<>();
-        Futures.forward(CallbackFuture.awaited(item.releaseAsync()), released);
-        context.onTimeout(released, OpenClaims.releaseTimeout(client), () -> released.complete(null));
-        return released;
-    }
-
-    private Outcome releaseUnstarted(WorkItem<?> item, Outcome previous) {
-        return new Outcome(CompletableFuture.allOf(previous.settled(), release(item)), /* overlaps= */ false);
     }
 
     /** Returns the path of the queue. */
@@ -390,7 +319,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         }
         boolean interrupted = Thread.interrupted();
         try {
-            if (!running.await(RecipeContext.nanos(timeout), TimeUnit.NANOSECONDS)) {
+            if (!Futures.completesWithin(stopped.copy(), timeout)) {
                 interruptHandlers(timeout);
             }
         } catch (InterruptedException e) {
@@ -416,7 +345,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
     }
 
     private void interruptHandlers(Duration timeout) {
-        if (running.getCount() > 0) {
+        if (running.get() > 0) {
             LOG.warn(
                     "interrupting the handlers that are still running after {} path={}",
                     Durations.format(timeout),

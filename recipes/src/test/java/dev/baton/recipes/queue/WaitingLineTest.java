@@ -83,7 +83,7 @@ class WaitingLineTest {
     }
 
     private Turn takeTurn() {
-        Turn turn = line.nextTurn(1);
+        Turn turn = line.nextTurn(1, item -> true);
         assertThat(turn).isNotNull();
         index.setReserved(turn.item(), true);
         return turn;
@@ -152,13 +152,13 @@ class WaitingLineTest {
         joins("y");
         line.adjust(2, true);
         put("a");
-        assertThat(line.nextTurn(1)).isNull();
+        assertThat(line.nextTurn(1, item -> true)).isNull();
 
         put("b", "c", "d", "e");
 
         assertThat(takeTurn()).isEqualTo(new Turn("b", server.tickets.get(1)));
         assertThat(takeTurn()).isEqualTo(new Turn("d", server.tickets.get(3)));
-        assertThat(line.nextTurn(1)).isNull();
+        assertThat(line.nextTurn(1, item -> true)).isNull();
     }
 
     @Test
@@ -168,7 +168,7 @@ class WaitingLineTest {
         put("a", "b");
 
         beginsClaim(rival, "a");
-        assertThat(line.nextTurn(1)).isNull();
+        assertThat(line.nextTurn(1, item -> true)).isNull();
         endsClaim("a");
 
         assertThat(takeTurn().item()).isEqualTo("b");
@@ -191,7 +191,7 @@ class WaitingLineTest {
         joins("dead");
         put("a");
         line.adjust(1, true);
-        assertThat(line.nextTurn(1)).isNull();
+        assertThat(line.nextTurn(1, item -> true)).isNull();
 
         assertThat(sleep()).isEqualTo(Duration.ofMillis(500));
         line.adjust(1, true);
@@ -208,7 +208,7 @@ class WaitingLineTest {
         put("a");
         line.adjust(1, true);
 
-        assertThat(line.nextTurn(1)).isNull();
+        assertThat(line.nextTurn(1, item -> true)).isNull();
     }
 
     @Test
@@ -256,7 +256,7 @@ class WaitingLineTest {
 
         line.adjust(64, true);
 
-        assertThat(line.nextTurn(1)).isNull();
+        assertThat(line.nextTurn(1, item -> true)).isNull();
         assertThat(server.tickets).isEqualTo(before);
         put("b");
         assertThat(takeTurn()).isEqualTo(new Turn("b", before.get(0)));
@@ -266,7 +266,7 @@ class WaitingLineTest {
     void aRetryThatNobodyTakesReturnsToItsYielder() {
         line.adjust(1, true);
         putRetry("a", "me");
-        assertThat(line.nextTurn(1)).isNull();
+        assertThat(line.nextTurn(1, item -> true)).isNull();
 
         index.advanceTo(index.firstScheduled().dueMillis());
 
@@ -301,7 +301,7 @@ class WaitingLineTest {
 
         put("b");
 
-        assertThat(line.nextTurn(1)).isNull();
+        assertThat(line.nextTurn(1, item -> true)).isNull();
     }
 
     @Test
@@ -346,7 +346,7 @@ class WaitingLineTest {
     void inAContendedQueueTheAcknowledgmentBringsTheNextTicket() {
         put("a", "b");
         endsClaim("a");
-        assertThat(line.nextTurn(1)).isNull();
+        assertThat(line.nextTurn(1, item -> true)).isNull();
 
         acknowledge();
 
@@ -361,8 +361,8 @@ class WaitingLineTest {
         line.adjust(1, true);
 
         assertThat(server.creations).isZero();
-        assertThat(line.nextTurn(1)).isNull();
-        assertThat(line.nextTurn(2)).isEqualTo(new Turn("a", null));
+        assertThat(line.nextTurn(1, item -> true)).isNull();
+        assertThat(line.nextTurn(2, item -> true)).isEqualTo(new Turn("a", null));
     }
 
     @Test

@@ -282,7 +282,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
                     processed.add(text(item.value()) + " on attempt " + item.attempt());
                 }));
         awaitChildren(kind, path, 2);
-        awaitChildren(kind, path + "-claims", 2); // the claim and the holder's znode of the second item
+        await().atMost(LIMIT).until(() -> childCount(kind, path + "-claims") > 0);
         return consumer;
     }
 

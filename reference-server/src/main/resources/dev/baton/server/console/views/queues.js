@@ -66,7 +66,7 @@ function consumersOf({ claimed, idleConsumers: idle, oldest, paused }) {
     return ['Paused', 'warning'];
   }
   return claimed + idle > 0
-    ? [`${number(claimed)} busy, ${number(idle)} idle`]
+    ? [`${number(idle)} idle, ${counted(claimed, 'item')} claimed`]
     : ['None', oldest ? 'warning' : 'quiet'];
 }
 

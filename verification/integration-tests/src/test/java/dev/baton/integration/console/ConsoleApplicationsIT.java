@@ -219,7 +219,7 @@ class ConsoleApplicationsIT {
                 broken.set(false);
 
                 browser.open("queues?path=/queues/orders", "1 to 20 of 1,000");
-                browser.awaitText("0 busy, 4 idle");
+                browser.awaitText("4 idle, 0 items claimed");
                 assertThat(browser.text()).contains("2 queues with 2 items and 1,000 dead letters", "None");
                 browser.checkOnEachScreen("1000-dead-letters");
                 browser.click("Older");

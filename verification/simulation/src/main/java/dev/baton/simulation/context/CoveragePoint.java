@@ -211,6 +211,7 @@ public enum CoveragePoint {
     RECIPE_VALUE_SWAPPED,
     RECIPE_VALUE_WATCHED,
     RECIPE_WORK_CLAIMED,
+    RECIPE_WORK_CLAIMED_AHEAD,
     RECIPE_WORK_CLAIMED_DURING_PAUSE,
     RECIPE_WORK_DEAD,
     RECIPE_WORK_DEAD_BY_CRASH,
@@ -224,7 +225,8 @@ public enum CoveragePoint {
     RECIPE_WORK_REQUEUED_WHEN_FULL,
     RECIPE_WORK_RETRIED,
     RECIPE_WORK_RETRIED_AFTER_CRASH,
-    RECIPE_WORK_RETRIED_NOW;
+    RECIPE_WORK_RETRIED_NOW,
+    RECIPE_WORK_STARTED_BEFORE_ACKNOWLEDGMENT;
 
     /** Returns whether this point belongs to a recipe. Each run has only some of the recipes. */
     public boolean isOfRecipe() {

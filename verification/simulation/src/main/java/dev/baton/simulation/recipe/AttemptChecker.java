@@ -39,6 +39,7 @@ final class AttemptChecker implements RecipeChecker {
         /** The czxid of the pause during which the claim was committed, or 0. */
         long pause;
 
+        boolean ackRequested;
         boolean failRequested;
         boolean failConfirmed;
         long retryNotBeforeMillis;
@@ -57,6 +58,10 @@ final class AttemptChecker implements RecipeChecker {
     private static final String PARKED = "~" + Long.toString(Long.MAX_VALUE, Character.MAX_RADIX);
 
     final int maxAttempts;
+
+    /** The number of handlers in each program, or 0 if the programs take and poll. */
+    final int handlers;
+
     private final RecipeWorkloads recipeWorkloads;
     private final QueueChecker queueChecker;
     private final String root;
@@ -69,10 +74,11 @@ final class AttemptChecker implements RecipeChecker {
     /** The calls of {@code retryNow} that may still end a backoff. */
     private int earlyRetries;
 
-    AttemptChecker(RecipeWorkloads recipeWorkloads, QueueChecker queueChecker, int maxAttempts) {
+    AttemptChecker(RecipeWorkloads recipeWorkloads, QueueChecker queueChecker, int maxAttempts, int handlers) {
         this.recipeWorkloads = recipeWorkloads;
         this.queueChecker = queueChecker;
         this.maxAttempts = maxAttempts;
+        this.handlers = handlers;
         this.root = recipeWorkloads.root;
         recipeWorkloads.historyChecker.watch(zxid -> recipeWorkloads.guarded(() -> onDecided(zxid)));
     }
@@ -182,6 +188,31 @@ final class AttemptChecker implements RecipeChecker {
         item.claims().add(claim);
         claims.put(claim.token, claim);
         open.put(claim.token, claim);
+        if (handlers > 0) {
+            checkClaimsAhead(claim);
+        }
+    }
+
+    /** A consumer holds at most four items for each handler, and only one unless this claim can spare an attempt. */
+    private void checkClaimsAhead(Claim latest) {
+        long held = open.values().stream()
+                .filter(claim -> claim.session == latest.session && !claim.ackRequested)
+                .count();
+        boolean canSpare = maxAttempts > 1 && latest.item.claims().size() == 1;
+        ViolationError.unless(
+                held <= (canSpare ? 4L : 1L) * handlers,
+                "RECIPE",
+                "%s was claimed by a consumer with %s handlers and %s items",
+                latest.item.name(),
+                handlers,
+                held);
+        if (held > handlers) {
+            recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_CLAIMED_AHEAD);
+        }
+    }
+
+    void ackRequested(long token) {
+        claim(token).ackRequested = true;
     }
 
     /** Returns the czxid of the current pause, or 0. */

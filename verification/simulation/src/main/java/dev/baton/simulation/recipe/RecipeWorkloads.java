@@ -115,11 +115,13 @@ public final class RecipeWorkloads implements RecipeWorkload {
             case WORK_QUEUE -> {
                 QueueChecker queueChecker = new QueueChecker(this, root);
                 boolean hasDueTimes = random.oneIn(2);
-                AttemptChecker attempts = new AttemptChecker(this, queueChecker, random.between(1, 3));
+                int handlers = random.oneIn(2) ? 0 : random.between(1, 2);
+                AttemptChecker attempts = new AttemptChecker(this, queueChecker, random.between(1, 3), handlers);
                 boolean hasOutage = random.oneIn(2);
                 checker = attempts;
-                maker = (client, own) ->
-                        new WorkQueueWorkload(this, client, own, queueChecker, attempts, hasDueTimes, hasOutage);
+                maker = (client, own) -> handlers > 0
+                        ? new ConsumerWorkload(this, client, own, queueChecker, attempts)
+                        : new WorkQueueWorkload(this, client, own, queueChecker, attempts, hasDueTimes, hasOutage);
             }
             case GROUP, DISCOVERY -> {
                 MembershipChecker membershipChecker = new MembershipChecker(this);

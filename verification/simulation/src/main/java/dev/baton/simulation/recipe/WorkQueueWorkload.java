@@ -1,5 +1,6 @@
 package dev.baton.simulation.recipe;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
@@ -31,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * item ends up acknowledged or as a dead letter, unless it is delayed beyond the end of the run.
  *
  * <p>In a run with an outage, most attempts fail and the limits are low, so that the dead letters and then the queue
- * fill up. Handlers have no threads here, so the hosted tests of {@code WorkQueueConsumer} cover their interrupts.
+ * fill up. These programs take and poll, and those of {@link ConsumerWorkload} have handlers.
  */
-final class WorkQueueWorkload extends RecipeProgram {
+class WorkQueueWorkload extends RecipeProgram {
     private static final String CLAIMS = "-claims";
     private static final long DAY_MILLIS = 86_400_000;
 
@@ -42,7 +43,7 @@ final class WorkQueueWorkload extends RecipeProgram {
     private static final int OUTAGE_ITEMS_MAX = 4;
 
     private final QueueChecker queueChecker;
-    private final AttemptChecker attempts;
+    final AttemptChecker attempts;
     private final Duration backoff;
 
     /** The tokens of the items that this program is working on. */
@@ -80,17 +81,23 @@ final class WorkQueueWorkload extends RecipeProgram {
     }
 
     private WorkQueue<byte[]> open(int maxItems) {
-        QueueOrder<byte[]> order =
-                hasDueTimes ? QueueOrder.dueTime(this::dueTime) : QueueOrder.priority(item -> random.nextInt(3));
         return WorkQueue.on(
                 client(),
                 root,
                 DataCodec.bytes(),
-                WorkQueueOptions.of(order)
+                WorkQueueOptions.of(order())
                         .withMaxItems(maxItems)
                         .withMaxDeadLetters(hasOutage ? 1 : 1_000)
                         .withMaxAttempts(attempts.maxAttempts)
                         .withBackoff(backoff, backoff.multipliedBy(2)));
+    }
+
+    QueueOrder<byte[]> order() {
+        return hasDueTimes ? QueueOrder.dueTime(this::dueTime) : QueueOrder.priority(item -> random.nextInt(3));
+    }
+
+    WorkQueue<byte[]> queue() {
+        return Objects.requireNonNull(queue);
     }
 
     @Override
@@ -125,14 +132,20 @@ final class WorkQueueWorkload extends RecipeProgram {
                 putDelayed(now);
                 put(now); // must not overtake
             }
-            case 3 -> track(now.pollAsync(), found -> found.ifPresent(this::claimed));
-            default -> {
-                if (!waitsWithoutTimeout && random.oneIn(3)) {
-                    takeWithoutTimeout(now);
-                } else {
-                    track(now.takeAsync(timeout()), this::claimed);
-                }
-            }
+            case 3 -> poll(now);
+            default -> take(now);
+        }
+    }
+
+    void poll(WorkQueue<byte[]> now) {
+        track(now.pollAsync(), found -> found.ifPresent(this::claimed));
+    }
+
+    void take(WorkQueue<byte[]> now) {
+        if (!waitsWithoutTimeout && random.oneIn(3)) {
+            takeWithoutTimeout(now);
+        } else {
+            track(now.takeAsync(timeout()), this::claimed);
         }
     }
 
@@ -151,7 +164,7 @@ final class WorkQueueWorkload extends RecipeProgram {
             default -> {
                 track(now.pauseAsync(), paused -> recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_PAUSED));
                 // Claims race with the pause only if they begin at about the same time.
-                soon(1, () -> track(now.pollAsync(), found -> found.ifPresent(this::claimed)));
+                soon(1, () -> poll(now));
             }
         }
     }
@@ -178,7 +191,7 @@ final class WorkQueueWorkload extends RecipeProgram {
      * Works off the backlog without adding to it. Like a consumer, this waits without a timeout, because a new call
      * would look at the queue again and so hide a lost wake-up.
      */
-    private void drain(WorkQueue<byte[]> now) {
+    void drain(WorkQueue<byte[]> now) {
         if (!waitsWithoutTimeout && recipeWorkloads.isOpen()) {
             takeWithoutTimeout(now);
         }
@@ -246,7 +259,7 @@ final class WorkQueueWorkload extends RecipeProgram {
         });
     }
 
-    private void put(WorkQueue<byte[]> now) {
+    void put(WorkQueue<byte[]> now) {
         long item = queueChecker.begin();
         trackPut(item, now.putAsync(QueueChecker.bytes(item)));
     }
@@ -296,7 +309,8 @@ final class WorkQueueWorkload extends RecipeProgram {
         return due;
     }
 
-    private void claimed(WorkItem<byte[]> work) {
+    /** Checks an item that this program has received, and returns its number. */
+    long received(WorkItem<byte[]> work) {
         long item = QueueChecker.number(work.value());
         ViolationError.unless(
                 queueChecker.isDue(item, Instant.ofEpochMilli(System.currentTimeMillis())),
@@ -310,9 +324,14 @@ final class WorkQueueWorkload extends RecipeProgram {
         queueChecker.claimed(item, work.fencingToken());
         attempts.delivered(work.fencingToken(), work.attempt(), held, System.currentTimeMillis());
         held.add(work.fencingToken());
+        return item;
+    }
+
+    private void claimed(WorkItem<byte[]> work) {
+        long item = received(work);
         if (recipeWorkloads.isCalming()) {
             worked(work, item);
-            drain(Objects.requireNonNull(queue));
+            drain(queue());
         } else if (random.oneIn(3)) {
             worked(work, item);
         } else {
@@ -320,7 +339,9 @@ final class WorkQueueWorkload extends RecipeProgram {
         }
     }
 
-    private void worked(WorkItem<byte[]> work, long item) {
+    /** Ends an attempt in any way. Returns false if that is by a crash. */
+    @CanIgnoreReturnValue
+    boolean worked(WorkItem<byte[]> work, long item) {
         if (!work.isHeld()) {
             recipeWorkloads.noticed(this, work + " is not held");
         }
@@ -329,22 +350,31 @@ final class WorkQueueWorkload extends RecipeProgram {
                 && !recipeWorkloads.isCalming()
                 && !recipeWorkloads.workload.isRoutine()) {
             die();
-            return;
+            return false;
         }
         long token = work.fencingToken();
-        held.remove(Long.valueOf(token));
         if (random.oneIn(4)) {
+            held.remove(Long.valueOf(token));
             track(work.releaseAsync());
-            return;
-        }
-        if (random.oneIn(3) || (hasOutage && !recipeWorkloads.isCalming() && !random.oneIn(4))) {
+        } else if (random.oneIn(3) || (hasOutage && !recipeWorkloads.isCalming() && !random.oneIn(4))) {
+            held.remove(Long.valueOf(token));
             attempts.failRequested(token, System.currentTimeMillis() + backoff.toMillis());
             track(work.failAsync(new IllegalStateException("fails")), done -> attempts.failConfirmed(token));
-            return;
+        } else {
+            succeeded(work, item);
         }
+        return true;
+    }
+
+    CompletableFuture<Void> acknowledge(WorkItem<byte[]> work) {
+        return work.ackAsync();
+    }
+
+    void succeeded(WorkItem<byte[]> work, long item) {
+        held.remove(Long.valueOf(work.fencingToken()));
         boolean there = recipeWorkloads.existsBelow(root + CLAIMS, work.fencingToken());
         queueChecker.uncertain(item);
-        track(work.ackAsync(), done -> {
+        track(acknowledge(work), done -> {
             recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_DONE);
             ViolationError.unless(there, "RECIPE", "%s acknowledged %s without holding a claim", this, work);
             queueChecker.acknowledged(item);
