@@ -1,6 +1,5 @@
 package dev.baton.simulation.recipe;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
@@ -340,7 +339,6 @@ class WorkQueueWorkload extends RecipeProgram {
     }
 
     /** Ends an attempt in any way. Returns false if that is by a crash. */
-    @CanIgnoreReturnValue
     boolean worked(WorkItem<byte[]> work, long item) {
         if (!work.isHeld()) {
             recipeWorkloads.noticed(this, work + " is not held");
