@@ -182,6 +182,11 @@ sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect {
         return "";
     }
 
+    /** Returns whether each index sorts the rows with equal values by their primary key. */
+    default boolean indexesEndWithId() {
+        return false;
+    }
+
     /** Returns a task's key as that index sorts it. */
     default String taskKey() {
         return "task_key";

@@ -1,6 +1,7 @@
 package dev.baton.bindings.jdbc;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /** An SQL expression with its parameters. */
@@ -14,5 +15,10 @@ record Expression(String sql, List<Object> parameters) {
         return new Expression(
                 sql + " AND " + other.sql,
                 Stream.concat(parameters.stream(), other.parameters.stream()).toList());
+    }
+
+    /** Replaces the placeholders with the parameters, all of which must be integers. */
+    Expression withNumbersInline() {
+        return of(String.format(Locale.ROOT, sql.replace("?", "%d"), parameters.toArray()));
     }
 }

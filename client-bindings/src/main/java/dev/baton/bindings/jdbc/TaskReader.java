@@ -1,14 +1,17 @@
 package dev.baton.bindings.jdbc;
 
+import dev.baton.bindings.jdbc.TaskQuery.Position;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Reads waiting tasks for an application, on its connection. It locks no row. */
 record TaskReader(TaskTable tasks) {
@@ -23,25 +26,55 @@ record TaskReader(TaskTable tasks) {
     TaskPage<byte[]> list(Connection connection, String queue, TaskQuery query) throws SQLException {
         Dialect dialect = Dialect.of(connection);
         Expression where = dialect.isTaskOf(queue).and(ofChroot());
-        String sorted = query.keyPrefix == null ? "due_at" : dialect.taskKey();
-        if (query.keyPrefix == null) {
-            where = where.and(DueTime.of(query.from).orLater())
-                    .and(DueTime.of(query.until).orEarlier());
-        } else if (!query.keyPrefix.isEmpty()) {
-            where = where.and(dialect.hasKeyPrefix(query.keyPrefix));
-        }
-        if (query.position instanceof TaskQuery.Position(Object value, byte[] id)) {
-            // Keys tie too: delayed items have none, and MySQL ignores trailing spaces when it sorts.
-            where = where.and(Expression.of(sorted + " >= ? AND (" + sorted + " > ? OR id > ?)", value, value, id));
-        }
-        String hint = query.keyPrefix == null ? "" : dialect.keyIndexHint();
-        // The additional row tells whether there is another page.
-        List<Row> rows = select(connection, hint, where, " ORDER BY " + sorted + ", id LIMIT " + (query.limit + 1));
+        int wanted = query.limit + 1; // the additional row tells whether there is another page
+        List<Row> rows = query.keyPrefix == null
+                ? byDueTime(connection, where, query, wanted)
+                : byKey(connection, where, query.keyPrefix, query.position, wanted);
         Optional<String> next = rows.size() <= query.limit
                 ? Optional.empty()
                 : Optional.of(rows.get(query.limit - 1))
                         .map(last -> query.cursorOf(last.id(), last.task().key(), last.dueMillis()));
         return new TaskPage<>(rows.stream().limit(query.limit).map(Row::task).toList(), next);
+    }
+
+    private List<Row> byKey(
+            Connection connection, Expression ofQueue, String prefix, @Nullable Position position, int wanted)
+            throws SQLException {
+        Dialect dialect = Dialect.of(connection);
+        String key = dialect.taskKey();
+        Expression where = prefix.isEmpty() ? ofQueue : ofQueue.and(dialect.hasKeyPrefix(prefix));
+        if (position instanceof Position(Object value, byte[] id)) {
+            // Keys tie too: delayed items have none, and MySQL ignores trailing spaces when it sorts.
+            where = where.and(Expression.of(key + " >= ? AND (" + key + " > ? OR id > ?)", value, value, id));
+        }
+        return select(connection, dialect.keyIndexHint(), where, " ORDER BY " + key + ", id LIMIT " + wanted);
+    }
+
+    /**
+     * Writes the times into the statements. With parameters, PostgreSQL soon settles on a plan that expects few rows in
+     * the period, and sorts all of them for each page.
+     */
+    private List<Row> byDueTime(Connection connection, Expression ofQueue, TaskQuery query, int wanted)
+            throws SQLException {
+        Expression period =
+                DueTime.of(query.from).orLater().and(DueTime.of(query.until).orEarlier());
+        Expression where = ofQueue.and(period.withNumbersInline());
+        List<Row> rows = new ArrayList<>();
+        if (query.position instanceof Position(Long millis, byte[] id)) {
+            // Many tasks can have one due time, and a page must not read those of the earlier pages again.
+            Expression tied = Expression.of("due_at = " + millis + " AND id > ?", (Object) id);
+            String later = "due_at > " + millis;
+            if (Dialect.of(connection).indexesEndWithId()) {
+                where = where.and(Expression.of("(" + later + " OR (" + tied.sql() + "))", (Object) id));
+            } else {
+                rows.addAll(select(connection, "", where.and(tied), " ORDER BY id LIMIT " + wanted));
+                where = where.and(Expression.of(later));
+            }
+        }
+        if (rows.size() < wanted) {
+            rows.addAll(select(connection, "", where, " ORDER BY due_at, id LIMIT " + (wanted - rows.size())));
+        }
+        return rows;
     }
 
     SortedMap<String, Long> count(Connection connection) throws SQLException {

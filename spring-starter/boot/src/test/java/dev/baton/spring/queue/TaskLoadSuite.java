@@ -7,6 +7,7 @@ import dev.baton.bindings.jdbc.JdbcOutbox;
 import dev.baton.bindings.jdbc.OutboxRelay;
 import dev.baton.bindings.jdbc.TaskPage;
 import dev.baton.bindings.jdbc.TaskQuery;
+import dev.baton.bindings.jdbc.WaitingTask;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.recipes.queue.WorkQueue;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.UUID;
@@ -38,6 +40,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** Adds the tests of tasks under random faults and at large sizes, for the databases that run in production. */
 abstract class TaskLoadSuite extends TaskSupportSuite {
@@ -266,6 +272,55 @@ abstract class TaskLoadSuite extends TaskSupportSuite {
         read = awaitFast().until(() -> rowsRead() - earlier, rows -> rows > 1_000);
         System.out.println(read + " rows were read for the lookups and the pages");
         assertThat(read).isLessThan(50_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100000, 0, 1000", "20000, 10000, 100"})
+    void pagesByDueTimeReadEachTaskOnlyAFewTimes(int tasks, int dueTogether, int limit) throws SQLException {
+        fill(queue, tasks, NEXT_MONTH);
+        long from = NEXT_MONTH.plusSeconds(5_050).toEpochMilli();
+        database.update(
+                "update baton_outbox_tasks set due_at = ? where due_at >= ? and due_at < ?",
+                from,
+                from,
+                from + dueTogether * 1000L);
+        if (url.startsWith("jdbc:postgresql:")) {
+            // Tasks with one delay are stored in the order of their due times, which changes the plans.
+            database.execute("cluster baton_outbox_tasks using baton_outbox_tasks_due_at; analyze baton_outbox_tasks");
+        } else {
+            database.execute("analyze table baton_outbox_tasks");
+        }
+        Connection connection = begin(Connection.TRANSACTION_READ_COMMITTED);
+
+        for (TaskQuery query :
+                List.of(TaskQuery.byDueTime(), TaskQuery.dueBetween(PAST, NEXT_MONTH.plus(Duration.ofDays(2))))) {
+            long before = rowsReadBy(connection);
+            List<WaitingTask<byte[]>> listed = new ArrayList<>();
+            for (Optional<TaskQuery> next = Optional.of(query); next.isPresent(); ) {
+                TaskPage<byte[]> page =
+                        outbox.listTasks(connection, queue, next.get().withLimit(limit));
+                assertThat(page.tasks()).hasSize(limit);
+                listed.addAll(page.tasks());
+                next = page.next().map(query::after);
+            }
+            long read = rowsReadBy(connection) - before;
+
+            System.out.println(read + " rows were read for " + query + ", with " + dueTogether + " due together");
+            assertThat(listed.stream().map(WaitingTask::dueAt)).hasSize(tasks).isSorted();
+            assertThat(listed.stream().map(WaitingTask::key).distinct()).hasSize(tasks);
+            assertThat(read).as("the rows read for %s", query).isBetween((long) tasks, 5L * tasks);
+        }
+    }
+
+    /** Unlike {@link #rowsRead}, this is up to date. The connection must stay in one transaction. */
+    private long rowsReadBy(Connection connection) {
+        String sql = url.startsWith("jdbc:postgresql:")
+                ? "select relname, seq_tup_read + idx_tup_fetch from pg_stat_xact_user_tables where relname = 'baton_outbox_tasks'"
+                : "show session status where variable_name like 'Handler_read%' or variable_name = 'Handler_icp_attempts'";
+        return new JdbcTemplate(new SingleConnectionDataSource(connection, /* suppressClose= */ true))
+                .query(sql, (row, number) -> row.getLong(2)).stream()
+                        .mapToLong(Long::longValue)
+                        .sum();
     }
 
     private long rowsRead() {
