@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -264,27 +265,28 @@ final class DeadLetterStore<T> {
     }
 
     /**
-     * Processes the dead letters one by one, counting those that no other client removed first. One in an unknown format
-     * fails the call, but only after the others.
+     * Processes the dead letters in batches, counting those that no other client removed first. One in an unknown format
+     * fails the call, but only after the others. Requeued items keep their order, because the reads of a batch complete
+     * in order, and the {@link QueueWriter} adds items in the order of its calls.
      */
     private CompletableFuture<Integer> forEach(
             CompletableFuture<List<Letter<T>>> found, Function<Letter<T>, CompletableFuture<?>> change) {
         return found.thenCompose(letters -> {
             List<MalformedValueException> unknown = new ArrayList<>();
-            CompletableFuture<Integer> count = CompletableFuture.completedFuture(0);
-            for (Letter<T> letter : letters) {
-                count = count.thenCompose(done -> change.apply(letter)
-                        .thenApply(changed -> done + 1)
-                        .exceptionally(error -> {
-                            if (CallbackFuture.unwrapped(error) instanceof MalformedValueException e) {
-                                unknown.add(e);
-                            } else {
-                                Failures.ignoring(NoNodeException.class, error);
-                            }
-                            return done;
-                        }));
-            }
-            return count.thenApply(done -> {
+            AtomicInteger count = new AtomicInteger();
+            CompletableFuture<Void> all = Batches.forEach(
+                    letters,
+                    letter -> change.apply(letter)
+                            .thenRun(count::incrementAndGet)
+                            .exceptionally(error -> {
+                                if (CallbackFuture.unwrapped(error) instanceof MalformedValueException e) {
+                                    unknown.add(e);
+                                    return null;
+                                }
+                                return Failures.ignoring(NoNodeException.class, error);
+                            }));
+            return all.thenApply(finished -> {
+                int done = count.get();
                 if (!unknown.isEmpty()) {
                     String problem = "requeued " + done + " and kept " + unknown.size() + ", because " + UNKNOWN_FORMAT;
                     MalformedValueException first = unknown.get(0);

@@ -521,8 +521,8 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     /**
-     * Requeues all dead letters one by one, like {@link #requeueDeadLetter}. If one fails, those before it remain
-     * requeued, and another call requeues the rest.
+     * Requeues all dead letters in their order, each like {@link #requeueDeadLetter}. If one fails, those before it and
+     * possibly some after it remain requeued, and another call requeues the rest.
      *
      * @return the number of requeued items
      * @throws dev.baton.recipes.node.MalformedValueException if some have an unknown format. They are kept, and all
