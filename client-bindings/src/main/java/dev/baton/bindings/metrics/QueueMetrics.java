@@ -8,13 +8,15 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * report the same values. This class is thread-safe.
  *
  * <p>Reading a gauge lists the queue, at most once every two seconds, and waits up to one second for the result. The
- * gauges are NaN while the status is unknown, for example when the client is disconnected or lacks permission.
+ * gauges are NaN while the status is unknown, for example when the client is disconnected or lacks permission. For
+ * several queues, use a {@link Group}, so that a scrape does not wait for each in turn.
  */
 public final class QueueMetrics implements MeterBinder {
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -31,18 +34,67 @@ public final class QueueMetrics implements MeterBinder {
 
     private record Reading(long startNanos, CompletableFuture<QueueStatus> status) {}
 
-    private final WorkQueue<?> queue;
-    private final String name;
-    private final AtomicReference<@Nullable Reading> latest = new AtomicReference<>();
+    private record Round(long startNanos, Map<QueueMetrics, Reading> readings) {}
 
     /**
-     * Creates the gauges.
+     * The gauges of several queues. Reading any gauge lists all of the queues together, so a scrape waits up to one
+     * second in all. This class is thread-safe.
+     */
+    public static final class Group {
+        private final Map<String, QueueMetrics> members = new ConcurrentHashMap<>();
+        private volatile Round latest = new Round(0, Map.of());
+
+        /** Creates an empty group. */
+        public Group() {}
+
+        /**
+         * Adds a queue for the life of this group, and returns its gauges, which the caller must bind. If the group
+         * already has a queue with this name, returns the gauges of that one.
+         *
+         * @param name the value of the {@code queue} tag
+         */
+        public QueueMetrics add(WorkQueue<?> queue, String name) {
+            QueueMetrics added = new QueueMetrics(queue, name, this);
+            return Objects.requireNonNullElse(members.putIfAbsent(name, added), added);
+        }
+
+        /** Concurrent scrapes may each start a round, which only costs its requests. */
+        private Reading readingOf(QueueMetrics member) {
+            Round round = latest;
+            long now = System.nanoTime();
+            if (!round.readings().containsKey(member) || now - round.startNanos() > MAX_AGE_NANOS) {
+                Map<QueueMetrics, Reading> readings = new HashMap<>(round.readings());
+                // Keep the unfinished readings, so that requests do not pile up during an outage.
+                readings.values().removeIf(reading -> reading.status().isDone());
+                for (QueueMetrics each : members.values()) {
+                    readings.computeIfAbsent(
+                            each, absent -> new Reading(now, CallbackFuture.awaited(each.queue.statusAsync())));
+                }
+                round = new Round(now, readings);
+                latest = round;
+            }
+            return Objects.requireNonNull(round.readings().get(member));
+        }
+    }
+
+    private final WorkQueue<?> queue;
+    private final String name;
+    private final Group group;
+
+    /**
+     * Creates the gauges of a single queue.
      *
      * @param name the value of the {@code queue} tag
      */
     public QueueMetrics(WorkQueue<?> queue, String name) {
+        this(queue, name, new Group());
+        group.members.put(name, this);
+    }
+
+    private QueueMetrics(WorkQueue<?> queue, String name, Group group) {
         this.queue = Objects.requireNonNull(queue, "queue");
         this.name = Objects.requireNonNull(name, "name");
+        this.group = group;
     }
 
     @Override
@@ -86,12 +138,7 @@ public final class QueueMetrics implements MeterBinder {
     }
 
     private double read(ToDoubleFunction<QueueStatus> value) {
-        Reading reading = latest.get();
-        if (reading == null
-                || (reading.status().isDone() && System.nanoTime() - reading.startNanos() > MAX_AGE_NANOS)) {
-            reading = new Reading(System.nanoTime(), CallbackFuture.awaited(queue.statusAsync()));
-            latest.set(reading);
-        }
+        Reading reading = group.readingOf(this);
         try {
             long left = Math.max(0, reading.startNanos() + WAIT_NANOS - System.nanoTime());
             return value.applyAsDouble(reading.status().get(left, TimeUnit.NANOSECONDS));

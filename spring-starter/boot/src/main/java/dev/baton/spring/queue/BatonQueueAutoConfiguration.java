@@ -79,7 +79,9 @@ public final class BatonQueueAutoConfiguration extends PostProcessorConfiguratio
     static class MetricsConfiguration {
         @Bean
         MeterBinder batonQueueMetrics(WorkQueues queues) {
-            return registry -> queues.observe((path, queue) -> new QueueMetrics(queue, path).bindTo(registry));
+            QueueMetrics.Group group = new QueueMetrics.Group();
+            return registry ->
+                    queues.observe((path, queue) -> group.add(queue, path).bindTo(registry));
         }
     }
 }
