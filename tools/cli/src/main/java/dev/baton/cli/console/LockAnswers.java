@@ -1,10 +1,10 @@
 package dev.baton.cli.console;
 
+import dev.baton.cli.Pipeline;
 import dev.baton.cli.lock.LockSearch;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
 import dev.baton.client.error.NoNodeException;
-import dev.baton.data.Stat;
 import dev.baton.recipes.lock.LockParticipant;
 import dev.baton.server.admin.contract.Fields;
 import dev.baton.server.admin.contract.Locks;
@@ -16,7 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -71,19 +71,21 @@ final class LockAnswers {
                 .filter(Locks::isSequential)
                 .map(name -> ZnodePath.child(path, name))
                 .toList();
-        int released = 0;
-        for (Map.Entry<String, Optional<Stat>> child :
-                BulkReads.of(queue, client::existsAsync).found().entrySet()) {
-            Stat stat = child.getValue().orElse(null);
-            if (stat != null && stat.ephemeralOwner() != 0 && tokens.contains(TextFormat.hex(stat.czxid()))) {
-                try {
-                    client.delete(child.getKey());
-                    released++;
-                } catch (NoNodeException e) {
-                    // The holder has just released the lock itself.
-                }
+        List<String> holders = new ArrayList<>();
+        BulkReads.of(queue, client::existsAsync)
+                .found()
+                .forEach((child, found) -> found.filter(
+                                stat -> stat.ephemeralOwner() != 0 && tokens.contains(TextFormat.hex(stat.czxid())))
+                        .ifPresent(stat -> holders.add(child)));
+        AtomicInteger released = new AtomicInteger();
+        Pipeline.forEach(holders, client::deleteAsync, (holder, reply) -> {
+            try {
+                reply.get();
+                released.incrementAndGet();
+            } catch (NoNodeException e) {
+                // The holder has just released the lock itself.
             }
-        }
-        return Map.of("released", released);
+        });
+        return Map.of("released", released.get());
     }
 }

@@ -17,20 +17,20 @@ final class QueueAnswers {
 
     private QueueAnswers() {}
 
-    static Map<String, Object> list(BatonClient client, ConsoleRequest request) {
+    static Map<String, Object> list(BatonClient client, ConsoleRequest request) throws InterruptedException {
         String root = request.parameters().getOrDefault("root", Queues.DEFAULT_ROOT);
         Queues queues = new Queues(client, root);
         List<?> rows = queues.statuses().stream().map(Queues.table()::object).toList();
         return Map.of("roots", List.of(root), "queues", rows, "refused", queues.refused(), "damaged", queues.damaged());
     }
 
-    static Map<String, Object> deadLetters(BatonClient client, ConsoleRequest request) {
+    static Map<String, Object> deadLetters(BatonClient client, ConsoleRequest request) throws InterruptedException {
         try (DeadLetters letters = new DeadLetters(client, request.parameter("path"))) {
             return Map.of("items", rowsOf(letters.list(), DeadLetters.table()), "refused", letters.refused());
         }
     }
 
-    static Map<String, Object> retrying(BatonClient client, ConsoleRequest request) {
+    static Map<String, Object> retrying(BatonClient client, ConsoleRequest request) throws InterruptedException {
         try (WorkQueue<String> queue = open(client, request)) {
             return Map.of("items", rowsOf(queue.retryingItems(), FailedItems.tableOfRetries()), "refused", List.of());
         }
@@ -47,39 +47,39 @@ final class QueueAnswers {
         return rows;
     }
 
-    static Map<String, Object> pause(BatonClient client, ConsoleRequest request) {
+    static Map<String, Object> pause(BatonClient client, ConsoleRequest request) throws InterruptedException {
         try (WorkQueue<String> queue = open(client, request)) {
             return Map.of("changed", queue.pause());
         }
     }
 
-    static Map<String, Object> resume(BatonClient client, ConsoleRequest request) {
+    static Map<String, Object> resume(BatonClient client, ConsoleRequest request) throws InterruptedException {
         try (WorkQueue<String> queue = open(client, request)) {
             return Map.of("changed", queue.resume());
         }
     }
 
-    static Map<String, Object> retryNow(BatonClient client, ConsoleRequest request) {
+    static Map<String, Object> retryNow(BatonClient client, ConsoleRequest request) throws InterruptedException {
         try (WorkQueue<String> queue = open(client, request)) {
             return Map.of("count", queue.retryNow(request.lines()));
         }
     }
 
     /** Requeues the dead letters in the body, or with {@code all=true} all of them, without reading them first. */
-    static Map<String, Object> requeue(BatonClient client, ConsoleRequest request) {
+    static Map<String, Object> requeue(BatonClient client, ConsoleRequest request) throws InterruptedException {
         try (DeadLetters letters = new DeadLetters(client, request.parameter("path"))) {
             boolean all = Boolean.parseBoolean(request.parameters().get("all"));
             return Map.of("count", all ? letters.requeueAll() : letters.change(request.lines(), /* purge= */ false));
         }
     }
 
-    static Map<String, Object> purge(BatonClient client, ConsoleRequest request) {
+    static Map<String, Object> purge(BatonClient client, ConsoleRequest request) throws InterruptedException {
         try (DeadLetters letters = new DeadLetters(client, request.parameter("path"))) {
             return Map.of("count", letters.change(request.lines(), /* purge= */ true));
         }
     }
 
-    private static WorkQueue<String> open(BatonClient client, ConsoleRequest request) {
+    private static WorkQueue<String> open(BatonClient client, ConsoleRequest request) throws InterruptedException {
         String path = request.parameter("path");
         return new Queues(client, path).open(path);
     }

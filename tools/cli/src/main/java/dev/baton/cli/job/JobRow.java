@@ -2,6 +2,7 @@ package dev.baton.cli.job;
 
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.Pipeline;
 import dev.baton.cli.output.Table;
 import dev.baton.cli.znode.Subtree;
 import dev.baton.client.BatonClient;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,24 +49,36 @@ public record JobRow(JobStatus job, int instances) {
     /** Finds the jobs at and below the paths. Unlike {@link JobInspector#jobs}, it continues after an unreadable one. */
     public static Listing find(BatonClient client, List<String> roots) throws InterruptedException, IOException {
         Listing listing = new Listing(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        List<String> paths = new ArrayList<>();
         for (String root : roots) {
             Subtree subtree = new Subtree(client, root, /* withContent= */ false);
             subtree.walk(Subtree.ALL_LEVELS, (node, depth) -> {
                 if (depth > 0 && node.path().matches(".+/state")) {
-                    read(client, ZnodePath.parent(node.path()), listing);
+                    paths.add(ZnodePath.parent(node.path()));
                 }
             });
             listing.refused().addAll(subtree.refused());
         }
+        JobInspector inspector = JobInspector.on(client);
+        Pipeline.forEach(
+                paths,
+                path -> {
+                    CompletableFuture<JobStatus> status = inspector.job(path).statusAsync();
+                    return inspector.instanceCountAsync(path).thenApply(count -> new Counted(count, status));
+                },
+                (path, reply) -> add(path, reply, listing));
         return listing;
     }
 
-    private static void read(BatonClient client, String path, Listing listing) {
-        JobInspector inspector = JobInspector.on(client);
+    /** A job's instances, which are needed even if its status cannot be read. */
+    private record Counted(int instances, CompletableFuture<JobStatus> status) {}
+
+    private static void add(String path, Pipeline.Reply<Counted> reply, Listing listing) throws InterruptedException {
         int instances = 0;
         try {
-            instances = inspector.instanceCount(path);
-            listing.rows().add(new JobRow(inspector.job(path).status(), instances));
+            Counted job = reply.get();
+            instances = job.instances();
+            listing.rows().add(new JobRow(Pipeline.await(job.status()), instances));
         } catch (NoAuthException e) {
             listing.refused().add(path);
         } catch (MalformedValueException e) {

@@ -2,6 +2,7 @@ package dev.baton.cli.lock;
 
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.Pipeline;
 import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
 import dev.baton.cli.znode.Subtree;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -79,10 +81,10 @@ public final class LocksCommand implements Callable<Integer> {
         LockInspector inspector = LockInspector.on(client, path);
         List<Held> held = new ArrayList<>();
         LockSearch search = LockSearch.below(client, path);
-        for (LockStatus lock : search.locks()) {
-            long childrenZxid = client.exists(lock.path()).map(Stat::pzxid).orElse(-1L);
+        Pipeline.forEach(search.locks(), lock -> client.existsAsync(lock.path()), (lock, reply) -> {
+            long childrenZxid = reply.get().map(Stat::pzxid).orElse(-1L);
             lock.holders().forEach(holder -> held.add(new Held(lock, holder, childrenZxid)));
-        }
+        });
         if (!release && !held.isEmpty()) {
             baton.printer().print(table(), held);
         }
@@ -99,7 +101,7 @@ public final class LocksCommand implements Callable<Integer> {
         return release ? release(inspector, held) : ExitCode.OK;
     }
 
-    private int release(LockInspector inspector, List<Held> held) {
+    private int release(LockInspector inspector, List<Held> held) throws InterruptedException {
         if (dryRun) {
             baton.printer().print(table(), held);
             baton.output().printNote("Would forcibly release " + held.size() + " locks.");
@@ -111,11 +113,12 @@ public final class LocksCommand implements Callable<Integer> {
                         "Forcibly release " + held.size()
                                 + " locks? Their holders may still be running, and only resources"
                                 + " that check the fencing token are protected from them.");
-        int count = 0;
-        for (Held one : held) {
-            count += inspector.forceUnlock(one.holder()) ? 1 : 0;
-        }
-        baton.printer().print("Released " + count + " locks.", Map.of("count", count));
+        AtomicInteger count = new AtomicInteger();
+        Pipeline.forEach(
+                held,
+                one -> inspector.forceUnlockAsync(one.holder()),
+                (one, released) -> count.addAndGet(released.get() ? 1 : 0));
+        baton.printer().print("Released " + count + " locks.", Map.of("count", count.get()));
         return ExitCode.OK;
     }
 

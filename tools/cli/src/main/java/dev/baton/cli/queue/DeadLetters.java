@@ -17,7 +17,7 @@ public final class DeadLetters implements AutoCloseable {
     private final SortedSet<String> refused = new TreeSet<>();
 
     /** @throws dev.baton.cli.CommandException if there is no queue at the path */
-    public DeadLetters(BatonClient client, String path) {
+    public DeadLetters(BatonClient client, String path) throws InterruptedException {
         this.queue = new Queues(client, path).open(path);
     }
 

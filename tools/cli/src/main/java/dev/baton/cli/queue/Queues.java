@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.Pipeline;
 import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
 import dev.baton.cli.znode.Subtree;
@@ -11,21 +12,24 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
-import dev.baton.data.Stat;
 import dev.baton.recipes.queue.QueueStatus;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -38,6 +42,7 @@ public final class Queues {
 
     private static final Pattern ITEM = Pattern.compile("queue-.*\\d{10}");
     private static final Pattern DEAD_LETTER = Pattern.compile(ITEM.pattern() + "~.*");
+    private static final Pattern COMPANION = Pattern.compile("(.+)-(state|dead)");
     private static final List<String> COMPANIONS = List.of("-claims", "-state", "-dead");
 
     private final SortedSet<String> queues = new TreeSet<>();
@@ -45,40 +50,52 @@ public final class Queues {
     private final SortedSet<String> damaged = new TreeSet<>();
     private final BatonClient client;
 
+    /** @param others the children that are not named like items */
+    private record Listing(List<String> others, boolean hasItems) {}
+
     /** Searches for the queues. */
-    public Queues(BatonClient client, String root) {
+    public Queues(BatonClient client, String root) throws InterruptedException {
         this.client = client;
         client.sync(root);
-        if (!root.equals(ZnodePath.ROOT) && hasCompanions(root)) {
-            queues.add(root);
+        if (!root.equals(ZnodePath.ROOT)) {
+            queues.addAll(withCompanions(Set.of(root)));
         }
-        Deque<String> pending = new ArrayDeque<>(List.of(root));
-        while (!pending.isEmpty()) {
-            String path = pending.pop();
-            List<String> children = children(path);
-            if (!path.equals(ZnodePath.ROOT) && hasItems(path, children)) {
-                queues.add(path); // keep searching, since its other children can be queues too, such as orders/eu
-            }
-            SortedSet<String> others = new TreeSet<>(children);
-            for (String child : children) {
-                String name = child.replaceFirst("(?<=.)-(state|dead)$", "");
-                if (!name.equals(child) && others.contains(child) && hasCompanions(ZnodePath.child(path, name))) {
-                    queues.add(ZnodePath.child(path, name));
-                    COMPANIONS.forEach(suffix -> others.remove(name + suffix));
-                }
-            }
-            others.stream()
-                    .filter(child -> !ITEM.matcher(child).matches())
-                    .forEach(child -> pending.push(ZnodePath.child(path, child)));
+        Set<String> level = Set.of(root);
+        while (!level.isEmpty()) {
+            level = search(level);
         }
     }
 
+    /** Searches one level of the tree, and returns the znodes of the next level that belong to no queue. */
+    private Set<String> search(Set<String> level) throws InterruptedException {
+        Set<String> next = new TreeSet<>();
+        Set<String> candidates = new TreeSet<>();
+        Pipeline.forEach(level, this::list, (path, reply) -> {
+            Listing listing = readOr(new Listing(List.of(), false), path, reply);
+            if (listing.hasItems()) {
+                queues.add(path); // keep searching, since its other children can be queues too, such as orders/eu
+            }
+            for (String child : listing.others()) {
+                Matcher companion = COMPANION.matcher(child);
+                if (companion.matches()) {
+                    candidates.add(ZnodePath.child(path, companion.group(1)));
+                }
+                next.add(ZnodePath.child(path, child));
+            }
+        });
+        for (String queue : withCompanions(candidates)) {
+            queues.add(queue);
+            COMPANIONS.forEach(suffix -> next.remove(queue + suffix));
+        }
+        return next;
+    }
+
     /** Reads the status of each queue, except for the {@link #refused} and {@link #damaged} ones. */
-    public List<QueueStatus> statuses() {
+    public List<QueueStatus> statuses() throws InterruptedException {
         List<QueueStatus> statuses = new ArrayList<>();
-        for (String path : queues) {
-            try (WorkQueue<String> queue = open(path)) {
-                statuses.add(queue.status());
+        Pipeline.forEach(queues, this::status, (path, reply) -> {
+            try {
+                statuses.add(reply.get());
             } catch (NoAuthException e) {
                 refused.add(Objects.requireNonNullElse(e.path(), path));
             } catch (IllegalArgumentException e) {
@@ -86,8 +103,14 @@ public final class Queues {
                 // the data of a state znode determines the path of the claims.
                 damaged.add(path);
             }
-        }
+        });
         return statuses;
+    }
+
+    private CompletableFuture<QueueStatus> status(String path) {
+        try (WorkQueue<String> queue = open(path)) {
+            return queue.statusAsync(); // closing a queue stops only its consumers
+        }
     }
 
     /** Returns the znodes that the client was not permitted to read, which may hide queues. */
@@ -143,9 +166,42 @@ public final class Queues {
                 .column("PAUSED", "paused", QueueStatus::paused, status -> status.paused() ? "yes" : "no");
     }
 
-    private boolean hasCompanions(String queue) {
-        return children(queue + "-state").contains("waiters")
-                || children(queue + "-dead").stream().anyMatch(DEAD_LETTER.asMatchPredicate());
+    /** Returns the paths that have a queue's state or dead letters beside them. */
+    private Set<String> withCompanions(Set<String> paths) throws InterruptedException {
+        Set<String> found = withChild(paths, "-state", "waiters"::equals);
+        List<String> others =
+                paths.stream().filter(path -> !found.contains(path)).toList();
+        found.addAll(withChild(others, "-dead", DEAD_LETTER.asMatchPredicate()));
+        return found;
+    }
+
+    private Set<String> withChild(Collection<String> paths, String suffix, Predicate<String> isWanted)
+            throws InterruptedException {
+        Set<String> found = new HashSet<>();
+        Pipeline.forEach(
+                paths,
+                path -> client.getChildrenAsync(path + suffix)
+                        .thenApply(children -> children.names().stream().anyMatch(isWanted)),
+                (path, reply) -> {
+                    if (readOr(false, path + suffix, reply)) {
+                        found.add(path);
+                    }
+                });
+        return found;
+    }
+
+    private CompletableFuture<Listing> list(String path) {
+        boolean isDecided = path.equals(ZnodePath.ROOT) || queues.contains(path);
+        return client.getChildrenAsync(path).thenCompose(children -> {
+            List<String> newestFirst = children.names().stream()
+                    .filter(child -> !isDecided && ITEM.matcher(child).matches())
+                    .sorted(Comparator.reverseOrder())
+                    .toList();
+            List<String> others = children.names().stream()
+                    .filter(ITEM.asMatchPredicate().negate())
+                    .toList();
+            return areItems(path, newestFirst).thenApply(hasItems -> new Listing(others, hasItems));
+        });
     }
 
     /**
@@ -153,29 +209,29 @@ public final class Queues {
      * this method checks the stat of one child. It tries the newest child first, which is the least likely to have been
      * deleted already.
      */
-    private boolean hasItems(String path, List<String> children) {
-        try {
-            return children.stream()
-                    .filter(child -> ITEM.matcher(child).matches())
-                    .sorted((one, other) -> other.compareTo(one))
-                    .map(child -> client.exists(ZnodePath.child(path, child)))
-                    .flatMap(Optional::stream)
-                    .findFirst()
-                    .map(Stat::ephemeralOwner)
-                    .equals(Optional.of(0L));
-        } catch (NoAuthException e) {
-            return true; // assume a queue; reading its status then reports the missing permission
+    private CompletableFuture<Boolean> areItems(String path, List<String> newestFirst) {
+        if (newestFirst.isEmpty()) {
+            return CompletableFuture.completedFuture(false);
         }
+        return client.existsAsync(ZnodePath.child(path, newestFirst.getFirst()))
+                .thenCompose(stat -> stat.isPresent()
+                        ? CompletableFuture.completedFuture(stat.get().ephemeralOwner() == 0)
+                        : areItems(path, newestFirst.subList(1, newestFirst.size())))
+                // Assume a queue. Reading its status then reports the missing permission.
+                .exceptionallyCompose(error -> error.getCause() instanceof NoAuthException
+                        ? CompletableFuture.completedFuture(true)
+                        : CompletableFuture.failedFuture(error));
     }
 
-    private List<String> children(String path) {
+    /** Returns what was read from a znode, or a fallback if it is missing or the client may not read it. */
+    private <T> T readOr(T fallback, String path, Pipeline.Reply<T> reply) throws InterruptedException {
         try {
-            return client.getChildren(path).names();
+            return reply.get();
         } catch (NoNodeException e) {
-            return List.of();
+            return fallback;
         } catch (NoAuthException e) {
             refused.add(path);
-            return List.of();
+            return fallback;
         }
     }
 }

@@ -139,7 +139,7 @@ public final class QueuesCommand implements Callable<Integer> {
         }
     }
 
-    private int list(Queues queues) {
+    private int list(Queues queues) throws InterruptedException {
         List<QueueStatus> rows = queues.statuses();
         if (!rows.isEmpty() || queues.refused().isEmpty()) {
             baton.printer().print(Queues.table(), rows);

@@ -7,12 +7,9 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.NodeAcl;
 import dev.baton.client.NodeChildren;
 import dev.baton.client.NodeData;
-import dev.baton.client.error.NoAuthException;
-import dev.baton.client.error.NoNodeException;
 import dev.baton.data.Stat;
-import dev.baton.wire.path.ZnodePath;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,13 +44,9 @@ public final class Reads {
         }
 
         @Override
-        void run(BatonClient client) {
+        void run(BatonClient client) throws InterruptedException, IOException {
             if (recursive) {
-                List<String> paths = new ArrayList<>(List.of(path));
-                List<String> refused = new ArrayList<>();
-                addChildren(client, client.getChildren(path).names(), path, paths, refused);
-                print(String.join("\n", paths), "paths", paths);
-                Subtree.requireNone(refused);
+                listRecursively(client);
                 return;
             }
             NodeChildren children = client.getChildren(path, watch ? baton.watcher() : null);
@@ -65,23 +58,16 @@ public final class Reads {
             }
         }
 
-        private static void addChildren(
-                BatonClient client, List<String> names, String parent, List<String> out, List<String> refused) {
-            List<String> children = names.stream()
-                    .sorted()
-                    .map(name -> ZnodePath.child(parent, name))
-                    .toList();
-            out.addAll(children);
-            for (String child : children) {
-                try {
-                    addChildren(client, client.getChildren(child).names(), child, out, refused);
-                } catch (NoNodeException e) {
-                    // Another client has deleted this znode in the meantime.
-                    continue;
-                } catch (NoAuthException e) {
-                    refused.add(child);
-                }
+        private void listRecursively(BatonClient client) throws InterruptedException, IOException {
+            Subtree subtree = new Subtree(client, path, /* withContent= */ false);
+            subtree.show(baton.output().progress(), "Listing " + path);
+            List<String> paths = subtree.paths();
+            if (paths.isEmpty()) {
+                subtree.requireComplete();
+                throw new CommandException(ExitCode.NO_ZNODE, "Node does not exist: " + path);
             }
+            print(String.join("\n", paths), "paths", paths);
+            subtree.requireComplete();
         }
     }
 

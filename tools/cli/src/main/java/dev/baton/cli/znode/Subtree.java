@@ -2,10 +2,10 @@ package dev.baton.cli.znode;
 
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.Pipeline;
 import dev.baton.cli.output.ProgressLine;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeChildren;
-import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.UnimplementedException;
@@ -17,18 +17,16 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks a subtree of the running ensemble, parents first and siblings in name order. It keeps only the paths that it
- * has yet to visit, and pipelines the requests for the next ones.
+ * Walks a subtree of the running ensemble, parents first and siblings in name order. It keeps only the znodes that
+ * it has yet to visit, and reads the next ones together.
  *
  * <p>It skips znodes that are deleted concurrently, and those that it has no permission to read.
  */
@@ -36,7 +34,8 @@ public final class Subtree {
     /** The depth limit for an unlimited walk. */
     public static final int ALL_LEVELS = Integer.MAX_VALUE;
 
-    private static final int READ_AHEAD = 32;
+    /** How many znodes to read together if their data is needed, which can take a megabyte for each. */
+    private static final int READ_AHEAD_WITH_CONTENT = 32;
 
     private final BatonClient client;
     private final String root;
@@ -56,6 +55,10 @@ public final class Subtree {
         final String path;
         final int depth;
 
+        /** Whether its children are on the stack. */
+        boolean expanded;
+
+        /** Null until the znode has been requested. */
         @Nullable
         CompletableFuture<Answer> answer;
 
@@ -65,7 +68,18 @@ public final class Subtree {
         }
     }
 
-    private record Answer(ZnodeState node, List<String> children) {}
+    private record Answer(ZnodeState node, List<String> children) {
+        List<String> childPaths() {
+            return children.stream()
+                    .sorted()
+                    .map(name -> ZnodePath.child(node.path(), name))
+                    .toList();
+        }
+    }
+
+    private interface AnswerVisitor {
+        void visit(Answer answer, int depth) throws IOException;
+    }
 
     /**
      * Creates a reader for one walk.
@@ -98,42 +112,79 @@ public final class Subtree {
 
     /** Passes each znode down to the given depth to the visitor. The caller must then call {@link #requireComplete}. */
     public void walk(int depthMax, Visitor visitor) throws InterruptedException, IOException {
+        walkAnswers(depthMax, (answer, depth) -> visitor.visit(answer.node(), depth));
+    }
+
+    /** Returns all paths in the order of ZooKeeper's shell: the children of a znode, and then the descendants of each. */
+    List<String> paths() throws InterruptedException, IOException {
+        List<String> paths = new ArrayList<>();
+        walkAnswers(ALL_LEVELS, (answer, depth) -> {
+            if (depth == 0) {
+                paths.add(root);
+            }
+            paths.addAll(answer.childPaths());
+        });
+        return paths;
+    }
+
+    private void walkAnswers(int depthMax, AnswerVisitor visitor) throws InterruptedException, IOException {
         Deque<Pending> stack = new ArrayDeque<>(List.of(new Pending(root, 0)));
         while (!stack.isEmpty()) {
-            Iterator<Pending> ahead = stack.iterator();
-            for (int i = 0; i < READ_AHEAD && ahead.hasNext(); i++) {
-                answerOf(ahead.next());
+            if (stack.getFirst().answer == null) {
+                readAhead(stack, depthMax);
             }
             Pending next = stack.pop();
             Answer answer;
             try {
-                answer = await(answerOf(next));
+                answer = await(Objects.requireNonNull(next.answer));
             } catch (NoAuthException e) {
                 refused.add(next.path);
                 continue;
             }
             visited.incrementAndGet();
             if (answer != null) {
-                visitor.visit(answer.node(), next.depth);
-                if (next.depth < depthMax) {
-                    answer.children().stream()
-                            .sorted(Comparator.reverseOrder())
-                            .forEachOrdered(
-                                    name -> stack.push(new Pending(ZnodePath.child(next.path, name), next.depth + 1)));
-                }
+                visitor.visit(answer, next.depth);
             }
         }
     }
 
-    private CompletableFuture<Answer> answerOf(Pending pending) {
-        if (pending.answer == null) {
-            String path = pending.path;
-            CompletableFuture<NodeChildren> children = client.getChildrenAsync(path);
-            pending.answer = withContent
-                    ? children.thenCombine(read(client, path), (list, node) -> new Answer(node, list.names()))
-                    : children.thenApply(list -> new Answer(stateOf(path, null, List.of(), list.stat()), list.names()));
+    /**
+     * Reads the first unread znodes on the stack, and inserts the children of each right behind it. The next call can
+     * then read the children of all of them together, instead of waiting for those of each parent in turn.
+     */
+    private void readAhead(Deque<Pending> stack, int depthMax) throws InterruptedException {
+        Deque<Pending> taken = new ArrayDeque<>();
+        int room = withContent ? READ_AHEAD_WITH_CONTENT : Pipeline.WINDOW;
+        while (room > 0 && !stack.isEmpty()) {
+            Pending pending = stack.pop();
+            taken.push(pending);
+            if (pending.answer == null) {
+                pending.answer = request(pending.path);
+                room--;
+            }
         }
-        return pending.answer;
+        for (Pending pending : taken) {
+            if (!pending.expanded && pending.depth < depthMax) {
+                pending.expanded = true;
+                childrenOf(pending).reversed().forEach(child -> stack.push(new Pending(child, pending.depth + 1)));
+            }
+            stack.push(pending);
+        }
+    }
+
+    private static List<String> childrenOf(Pending pending) throws InterruptedException {
+        try {
+            return Pipeline.await(Objects.requireNonNull(pending.answer)).childPaths();
+        } catch (NoNodeException | NoAuthException e) {
+            return List.of(); // handled when the walk reaches this znode
+        }
+    }
+
+    private CompletableFuture<Answer> request(String path) {
+        CompletableFuture<NodeChildren> children = client.getChildrenAsync(path);
+        return withContent
+                ? children.thenCombine(read(client, path), (list, node) -> new Answer(node, list.names()))
+                : children.thenApply(list -> new Answer(stateOf(path, null, List.of(), list.stat()), list.names()));
     }
 
     /** Reads the data and the ACL of one znode. */
@@ -150,12 +201,9 @@ public final class Subtree {
     /** Waits for the result of a read. Returns null if the znode does not exist. */
     static <T> @Nullable T await(CompletableFuture<T> answer) throws InterruptedException {
         try {
-            return answer.get();
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof NoNodeException) {
-                return null;
-            }
-            throw e.getCause() instanceof BatonException failure ? failure : new IllegalStateException(e.getCause());
+            return Pipeline.await(answer);
+        } catch (NoNodeException e) {
+            return null;
         }
     }
 

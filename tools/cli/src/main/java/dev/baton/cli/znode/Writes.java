@@ -5,6 +5,7 @@ import dev.baton.cli.CommandException;
 import dev.baton.cli.Confirmation;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.Interval;
+import dev.baton.cli.Pipeline;
 import dev.baton.cli.output.OutputFormat;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
@@ -12,6 +13,7 @@ import dev.baton.client.DeleteOptions;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NotEmptyException;
 import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.data.Acl;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
 import dev.baton.wire.op.OpRequest;
@@ -20,11 +22,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -300,24 +305,36 @@ public final class Writes {
                                 count.get(),
                                 "Replace the ACLs of " + count + " znodes at and below " + path + "?");
             }
-            Stat after = change(client, path);
+            List<Acl> entries = ZnodeText.parseAcl(acl);
+            if (recursive) {
+                changeDescendants(client, entries);
+            }
+            Stat after = client.setAcl(path, entries, version);
             if (stat || baton.printer().format() != OutputFormat.TABLE) {
                 print("", "path", path, after);
             }
         }
 
-        private Stat change(BatonClient client, String at) {
-            if (recursive) {
-                for (String child : client.getChildren(at).names()) {
+        private void changeDescendants(BatonClient client, List<Acl> entries) throws InterruptedException, IOException {
+            NavigableMap<Integer, List<String>> levels = new TreeMap<>();
+            Subtree subtree = new Subtree(client, path, false);
+            subtree.show(baton.output().progress(), "Listing " + path);
+            subtree.walk(
+                    Subtree.ALL_LEVELS,
+                    (node, depth) -> levels.computeIfAbsent(depth, absent -> new ArrayList<>())
+                            .add(node.path()));
+            subtree.requireComplete();
+            baton.output().progress().begin("Changing the ACLs below " + path);
+            // Finish the deeper levels first, so that the operator can still list the rest of the tree after a failure.
+            for (List<String> level : levels.tailMap(0, false).descendingMap().values()) {
+                Pipeline.forEach(level, at -> client.setAclAsync(at, entries, version), (at, reply) -> {
                     try {
-                        change(client, ZnodePath.child(at, child));
+                        reply.get();
                     } catch (NoNodeException e) {
                         // Another client has deleted this znode in the meantime.
-                        continue;
                     }
-                }
+                });
             }
-            return client.setAcl(at, ZnodeText.parseAcl(acl), version);
         }
     }
 }
