@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
  * A summary of a {@link WorkQueue}'s contents. The numbers come from several reads, so they are not an atomic snapshot.
  *
  * @param path the path of the queue
- * @param depth the number of items, including claimed and delayed ones, and dead letters that stay in the queue
- *     for lack of room
+ * @param depth the number of items, including claimed and delayed ones. Unlike {@link WorkQueue#size}, it leaves
+ *     out the dead letters that stay in the queue for lack of room
  * @param claimed the number of items that consumers hold
  * @param idleConsumers the number of consumers that wait for an item, up to 64 for each queue object. Curator's
  *     consumers are not included. During a backlog, handlers that are about to finish may be counted too
@@ -52,7 +52,7 @@ public record QueueStatus(
                                 retries.failingSince(client, listed.join()),
                                 (oldest, failingSince) -> new QueueStatus(
                                         layout.path,
-                                        items.count(),
+                                        items.count() - items.parked(),
                                         items.claimed(),
                                         tickets.join().size(),
                                         items.count() - items.due().size() - items.parked(),

@@ -372,7 +372,7 @@ class QueueAttemptsIT extends RecipeSuite {
 
         assertThat(queue.poll()).isEmpty();
         assertThat(queue.status())
-                .isEqualTo(new QueueStatus(path, 2, 0, 0, 0, Optional.empty(), 3, Optional.empty(), false));
+                .isEqualTo(new QueueStatus(path, 0, 0, 0, 0, Optional.empty(), 3, Optional.empty(), false));
         assertThat(queue.deadLetters())
                 .allSatisfy(letter -> assertThat(bytes(letter.lastError())).hasSizeBetween(1_000, 1_024))
                 .extracting(letter -> letter.value() + letter.attempts())

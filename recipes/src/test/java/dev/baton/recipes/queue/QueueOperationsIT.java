@@ -161,6 +161,9 @@ class QueueOperationsIT extends RecipeSuite {
             get(queue.relayAsync("letter", "trace", key));
             queue.take(LIMIT).fail(key.endsWith("1") ? lookUpAddress() : new IllegalStateException("closed"));
         }
+        assertThat(queue.status())
+                .extracting(QueueStatus::depth, QueueStatus::delayed, QueueStatus::deadLetters)
+                .containsExactly(0, 0, 4);
         assertThat(queue.retryingItems()).isEmpty();
         assertThat(queue.retryNow()).isZero();
         assertThat(queue.deadLetters())
