@@ -1,10 +1,12 @@
 package dev.baton.spring.queue;
 
 import dev.baton.spring.transaction.TransactionCallbacks;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -16,7 +18,17 @@ import org.springframework.transaction.support.TransactionSynchronization;
 final class PendingPuts implements TransactionSynchronization {
     private static final Logger LOG = LoggerFactory.getLogger(QueueTemplate.class);
 
-    private final List<Runnable> puts = new ArrayList<>();
+    /** The maximum number of puts in flight. */
+    private static final int WINDOW = 100;
+
+    /** A put that need not be complete before the next one starts. */
+    @FunctionalInterface
+    interface Put {
+        /** Starts the put, and returns a task that waits for it. */
+        Runnable start();
+    }
+
+    private final List<Put> puts = new ArrayList<>();
     private final Map<Object, Integer> putsAtSavepoint = new IdentityHashMap<>();
 
     /**
@@ -24,6 +36,14 @@ final class PendingPuts implements TransactionSynchronization {
      * Spring accepts callbacks only during {@code afterCommit} and in a method that joins the transaction.
      */
     static boolean defer(Runnable put) {
+        return deferStart(() -> {
+            put.run();
+            return () -> {};
+        });
+    }
+
+    /** Like {@link #defer}, but the put travels together with the transaction's others. */
+    static boolean deferStart(Put put) {
         List<TransactionCallbacks> transactions = TransactionCallbacks.current();
         if (transactions.isEmpty()) {
             return false;
@@ -52,12 +72,17 @@ final class PendingPuts implements TransactionSynchronization {
 
     @Override
     public void afterCommit() {
-        List<Runnable> due = List.copyOf(puts);
+        Queue<Put> due = new ArrayDeque<>(puts);
         puts.clear();
+        Queue<Runnable> started = new ArrayDeque<>();
         RuntimeException failure = null;
-        for (Runnable put : due) {
+        while (!due.isEmpty() || !started.isEmpty()) {
             try {
-                put.run();
+                if (!due.isEmpty() && started.size() < WINDOW) {
+                    started.add(due.remove().start());
+                } else {
+                    started.remove().run();
+                }
             } catch (RuntimeException e) {
                 if (failure == null) {
                     failure = e;

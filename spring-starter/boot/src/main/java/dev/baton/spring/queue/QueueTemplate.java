@@ -144,9 +144,9 @@ public class QueueTemplate {
             return;
         }
         putWithoutOutbox.check(state, subject);
-        Runnable put = () -> queues.put(queue, item, delay);
-        if (!putWithoutOutbox.isDeferredIn(state) || !PendingPuts.defer(put)) {
-            put.run();
+        if (!putWithoutOutbox.isDeferredIn(state)
+                || !PendingPuts.deferStart(() -> queues.startPut(queue, item, delay))) {
+            queues.put(queue, item, delay);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.baton.spring.queue;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
+import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueOptions;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -161,14 +163,43 @@ final class WorkQueues {
     /** Adds a serialized item, and returns its id. */
     String put(String queue, byte[] item, Duration delay) {
         WorkQueue<byte[]> target = raw(queue);
-        return observePut(queue, "", trace -> {
-            traceOfPut.set(trace);
+        return observePut(queue, "", trace -> withTrace(trace, () -> target.put(item, delay)));
+    }
+
+    /** Starts a put, and returns a task that waits for it and ends its observation. A queue's items keep their order. */
+    Runnable startPut(String queue, byte[] item, Duration delay) {
+        WorkQueue<byte[]> target = known.get(pathOf(queue));
+        if (target == null) {
+            // Each put to an untracked queue has its own queue object, and only one object keeps the order of its puts.
+            put(queue, item, delay);
+            return () -> {};
+        }
+        Map<String, String> headers = new LinkedHashMap<>();
+        Observation observation = observationOfPut(queue, "", headers).start();
+        CompletableFuture<String> id;
+        try {
+            id = withTrace(format(headers), () -> target.putAsync(item, delay));
+        } catch (RuntimeException e) {
+            observation.error(e).stop();
+            throw e;
+        }
+        return () -> {
             try {
-                return target.put(item, delay);
+                observation.scoped(
+                        () -> RecipeContext.of(client()).awaitDespiteInterrupt("put", pathOf(queue), () -> id));
             } finally {
-                traceOfPut.remove();
+                observation.stop();
             }
-        });
+        };
+    }
+
+    private <T> T withTrace(String trace, Supplier<T> put) {
+        traceOfPut.set(trace);
+        try {
+            return put.get();
+        } finally {
+            traceOfPut.remove();
+        }
     }
 
     /**
@@ -178,10 +209,15 @@ final class WorkQueues {
      */
     <T> T observePut(String queue, String taskKey, Function<String, T> put) {
         Map<String, String> headers = new LinkedHashMap<>();
+        return observationOfPut(queue, taskKey, headers).observe(() -> put.apply(format(headers)));
+    }
+
+    /** @param headers receives the trace headers when the observation starts */
+    private Observation observationOfPut(String queue, String taskKey, Map<String, String> headers) {
         SenderContext<Map<String, String>> context =
                 new SenderContext<>((carrier, key, value) -> headers.put(key, value), Kind.PRODUCER);
         context.setCarrier(headers);
-        return observation("put", queue, taskKey, context).observe(() -> put.apply(format(headers)));
+        return observation("put", queue, taskKey, context);
     }
 
     /** Returns the observation for one call of a listener, which continues the trace of the item's put. */

@@ -4,23 +4,29 @@ import static dev.baton.spring.queue.OutboxSuite.awaitFast;
 import static dev.baton.spring.queue.OutboxSuite.queues;
 import static dev.baton.spring.queue.OutboxSuite.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
+import dev.baton.client.error.RequestTooLargeException;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.annotation.QueueListener;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.testing.harness.RoundTrips;
 import io.micrometer.common.KeyValue;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterAll;
@@ -33,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.config.BeanDefinitionCustomizer;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
@@ -45,7 +52,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Tests the calls that could not follow their transaction, and which queues get meters. */
+/** Tests the calls that could not follow their transaction, the round trips of puts and scrapes, and which queues get meters. */
 @Timeout(180)
 class QueueTemplateTest {
     private static final String OUTBOX = "baton.outbox.enabled=true";
@@ -187,6 +194,75 @@ class QueueTemplateTest {
         plain.withBean(TransactionManager.class, () -> new JdbcTransactionManager(source), LAZY)
                 .withPropertyValues(OUTBOX)
                 .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    /** Runs an application whose client has its round trips counted. */
+    private void counting(BiConsumer<AssertableApplicationContext, RoundTrips> test) {
+        try (RoundTrips trips = new RoundTrips(server.connectString());
+                BatonClient counted = BatonClient.connect(trips.connectString())) {
+            new ApplicationContextRunner()
+                    .withConfiguration(AutoConfigurations.of(BatonQueueAutoConfiguration.class))
+                    .withInitializer(context -> context.getBeanFactory().registerSingleton("client", counted))
+                    .withBean(
+                            "transactions", PlatformTransactionManager.class, () -> new JdbcTransactionManager(source))
+                    .withPropertyValues("baton.outbox.enabled=false")
+                    .run(context -> test.accept(context, trips));
+        }
+    }
+
+    @Test
+    void thePutsOfATransactionTravelTogetherAndKeepTheirOrder() {
+        List<String> items = IntStream.range(0, 250).mapToObj(i -> "item " + i).toList();
+        counting((context, trips) -> {
+            int count = trips.of(() -> transactions(context)
+                    .executeWithoutResult(
+                            status -> items.forEach(item -> queues(context).putAfterCommit(queue, item))));
+
+            assertThat(count).isBetween(1, items.size() / 3);
+            String path = "/queues/" + queue;
+            assertThat(queues(context).queue(queue).size()).isEqualTo(items.size());
+            assertThat(client.getChildren(path).names().stream().sorted())
+                    .map(id -> client.getData(path + "/" + id).text().replaceAll("(?s).*(item \\d+).*", "$1"))
+                    .isEqualTo(items);
+        });
+    }
+
+    @Test
+    void aPutThatFailsAfterTheCommitKeepsNoOtherFromItsQueue() {
+        ObservationRegistry observations = ObservationRegistry.create();
+        List<Boolean> failed = new CopyOnWriteArrayList<>();
+        observations.observationConfig().observationHandler(context -> true).observationFilter(context -> {
+            failed.add(context.getError() != null);
+            return context;
+        });
+        jdbc.withPropertyValues("baton.outbox.enabled=false")
+                .withBean(ObservationRegistry.class, () -> observations)
+                .run(context -> {
+                    QueueTemplate queues = queues(context);
+                    assertThatExceptionOfType(RequestTooLargeException.class)
+                            .isThrownBy(() -> transactions(context).executeWithoutResult(status -> {
+                                queues.putAfterCommit(queue, "before");
+                                queues.putAfterCommit(queue, new byte[2 << 20]);
+                                queues.putAfterCommit(queue, "after");
+                            }));
+                    assertThat(queues.queue(queue).size()).isEqualTo(2);
+                    assertThat(failed).containsExactly(false, true, false);
+                });
+    }
+
+    @Test
+    void aScrapeReadsAllQueuesTogether() {
+        int queues = 40;
+        counting((context, trips) -> {
+            SimpleMeterRegistry meters = new SimpleMeterRegistry();
+            context.getBean(MeterBinder.class).bindTo(meters);
+            IntStream.range(0, queues).forEach(i -> queues(context).put(queue + i, "x"));
+            Collection<Gauge> depths = meters.get("baton.queue.depth").gauges();
+
+            assertThat(trips.of(() -> depths.forEach(Gauge::value))).isLessThan(queues / 2);
+            // On a busy machine, the first scrape may not have waited long enough.
+            awaitFast().untilAsserted(() -> assertThat(depths).map(Gauge::value).containsOnly(1.0));
+        });
     }
 
     static class Listener {
