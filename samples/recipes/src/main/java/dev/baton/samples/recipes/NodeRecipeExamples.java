@@ -13,7 +13,6 @@ import dev.baton.recipes.barrier.DistributedDoubleBarrier;
 import dev.baton.recipes.barrier.DoubleBarrierEntry;
 import dev.baton.recipes.node.NodeValue;
 import dev.baton.recipes.node.PersistentNode;
-import dev.baton.recipes.queue.DeadLetter;
 import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkItem;
@@ -143,11 +142,7 @@ final class NodeRecipeExamples {
 
     void deadLetters(WorkQueue<String> mails) {
         // tag::deadLetters[]
-        for (DeadLetter<String> letter : mails.deadLetters()) {
-            if (letter.lastError().contains("ConnectException")) {
-                mails.requeueDeadLetter(letter.id());
-            }
-        }
+        mails.requeueDeadLetters(letter -> letter.lastError().contains("ConnectException"));
         mails.purgeDeadLetters(); // deletes the rest for good
         // end::deadLetters[]
     }

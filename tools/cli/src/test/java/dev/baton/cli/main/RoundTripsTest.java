@@ -237,7 +237,6 @@ class RoundTripsTest {
         int count = trips.of(() -> assertThat(BatonMain.run(settings, out, out, command.split(" ")))
                 .as("%s", text)
                 .isEqualTo(exitCode));
-        System.out.println(command + ": " + count + " round trips");
         assertThat(count).as("round trips of %s", command).isBetween(1, NAMES.size() / 2);
         return text.toString().replaceAll("(?m)^.* elapsed\\R", "");
     }
