@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -273,11 +272,11 @@ final class DeadLetterStore<T> {
             CompletableFuture<List<Letter<T>>> found, Function<Letter<T>, CompletableFuture<?>> change) {
         return found.thenCompose(letters -> {
             List<MalformedValueException> unknown = new ArrayList<>();
-            AtomicInteger count = new AtomicInteger();
+            List<Letter<T>> changed = new ArrayList<>();
             CompletableFuture<Void> all = Batches.forEach(
                     letters,
                     letter -> change.apply(letter)
-                            .thenRun(count::incrementAndGet)
+                            .thenRun(() -> changed.add(letter))
                             .exceptionally(error -> {
                                 if (CallbackFuture.unwrapped(error) instanceof MalformedValueException e) {
                                     unknown.add(e);
@@ -286,7 +285,7 @@ final class DeadLetterStore<T> {
                                 return Failures.ignoring(NoNodeException.class, error);
                             }));
             return all.thenApply(finished -> {
-                int done = count.get();
+                int done = changed.size();
                 if (!unknown.isEmpty()) {
                     String problem = "requeued " + done + " and kept " + unknown.size() + ", because " + UNKNOWN_FORMAT;
                     MalformedValueException first = unknown.get(0);
