@@ -17,9 +17,7 @@ import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueOptions;
 import dev.baton.recipes.scheduler.DistributedScheduler;
 import dev.baton.recipes.scheduler.JobInspector;
-import dev.baton.server.BatonServer;
-import dev.baton.server.options.OptionTable;
-import dev.baton.server.options.ServerOptions;
+import dev.baton.testing.EmbeddedBaton;
 import dev.baton.testing.harness.RoundTrips;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -50,20 +48,15 @@ class RoundTripsTest {
     @TempDir
     Path dir;
 
-    private BatonServer server;
+    private EmbeddedBaton server;
     private BatonClient client;
     private RoundTrips trips;
 
     @BeforeEach
     void start() {
-        server = BatonServer.start(ServerOptions.DEFAULT
-                .withDataDir(dir)
-                .withClientPort(0)
-                .with(OptionTable.CLIENT_PORT_ADDRESS, "127.0.0.1")
-                .with("forceSync", "no")
-                .with("preAllocSize", "64"));
-        client = BatonClient.connect("127.0.0.1:" + server.clientPort());
-        trips = new RoundTrips("127.0.0.1:" + server.clientPort());
+        server = EmbeddedBaton.start();
+        client = BatonClient.connect(server.connectString());
+        trips = new RoundTrips(server.connectString());
     }
 
     @AfterEach
