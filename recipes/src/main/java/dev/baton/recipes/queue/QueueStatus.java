@@ -13,11 +13,11 @@ import java.util.concurrent.CompletableFuture;
  * A summary of a {@link WorkQueue}'s contents. The numbers come from several reads, so they are not an atomic snapshot.
  *
  * @param path the path of the queue
- * @param depth the number of items, including claimed and delayed ones, and dead letters that stay in the queue
- *     for lack of room
+ * @param depth the number of items, including claimed and delayed ones. Unlike {@link WorkQueue#size}, it leaves
+ *     out the dead letters that stay in the queue for lack of room
  * @param claimed the number of items that consumers hold, including those that were claimed ahead and wait for a handler
  * @param idleConsumers the number of consumers that wait for an item, up to 64 for each queue object. Curator's
- *     consumers are not included.
+ *     consumers are not included
  * @param delayed the number of items that are not due yet, because of a delay or a backoff
  * @param oldest when the oldest item that is not delayed was added, by the server's clock
  * @param deadLetters the number of dead letters
@@ -52,7 +52,7 @@ public record QueueStatus(
                                 retries.failingSince(client, listed.join()),
                                 (oldest, failingSince) -> new QueueStatus(
                                         layout.path,
-                                        items.count(),
+                                        items.count() - items.parked(),
                                         items.claimed(),
                                         items.idle(tickets.join().size(), listed.join().paused),
                                         items.count() - items.due().size() - items.parked(),
