@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class BacklogMachine {
     /** The most rows from one source in a batch. */
-    static final int SCAN_ROWS = 100;
+    static final int SCAN_ROWS = 200;
 
     /** The most bytes from one source in a batch, unless its first item is larger. */
     static final int SCAN_BYTES = 4 << 20;

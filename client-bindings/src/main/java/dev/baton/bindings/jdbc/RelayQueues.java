@@ -1,5 +1,10 @@
 package dev.baton.bindings.jdbc;
 
+import java.util.LinkedHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import dev.baton.recipes.queue.WorkQueue.Relayed;
+import dev.baton.client.event.ConnectionState;
 import dev.baton.bindings.jdbc.BacklogMachine.Outcome;
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.NoAuthException;
@@ -20,6 +25,10 @@ import java.util.concurrent.CompletableFuture;
 final class RelayQueues {
     /** Paths may come from application data. */
     private static final int QUEUES_MAX = 200;
+
+    // Within these limits, a queue puts its items in one transaction, even if each character takes three bytes.
+    private static final int TRANSACTION_SIZE_MAX = 64 * 1024;
+    private static final int TRANSACTION_ROWS_MAX = 500;
 
     private final JdbcOutbox outbox;
     private final FailureLog failures;
@@ -54,34 +63,62 @@ final class RelayQueues {
 
     /** Puts the items of rows, and returns the outcomes. Both maps are by the id of the row. */
     Map<Long, Outcome> put(List<OutboxRow> rows, Map<Long, byte[]> items) {
-        List<CompletableFuture<Outcome>> puts = rows.stream()
-                .map(row -> putAsync(row, Objects.requireNonNull(items.get(row.id()))))
-                .toList();
-        // Wait once, instead of being woken for each reply.
-        CompletableFuture.allOf(puts.toArray(CompletableFuture<?>[]::new)).join();
         Map<Long, Outcome> outcomes = new HashMap<>();
-        for (int i = 0; i < rows.size(); i++) {
-            outcomes.put(rows.get(i).id(), puts.get(i).join());
+        Map<String, List<OutboxRow>> byQueue =
+                rows.stream().collect(Collectors.groupingBy(OutboxRow::queue, LinkedHashMap::new, Collectors.toList()));
+        List<List<OutboxRow>> together =
+                byQueue.values().stream().flatMap(RelayQueues::transactions).toList();
+        putAll(together, items, outcomes);
+        // A transaction fails as a whole, so only single puts tell which row is the cause, and which still fit.
+        List<List<OutboxRow>> singly = together.stream()
+                .filter(group -> group.size() > 1 && outcomes.get(group.getFirst().id()) != Outcome.PUT)
+                .flatMap(group -> group.stream().map(List::of))
+                .toList();
+        if (outbox.client.state() == ConnectionState.CONNECTED) {
+            putAll(singly, items, outcomes);
         }
         return outcomes;
     }
 
-    private CompletableFuture<Outcome> putAsync(OutboxRow row, byte[] item) {
+    /** Divides the rows of a queue into transactions: one for all if they are small, and otherwise one for each. */
+    private static Stream<List<OutboxRow>> transactions(List<OutboxRow> rows) {
+        long size = rows.stream()
+                .mapToLong(row -> row.bytes() + row.trace().length() + row.key().length())
+                .sum();
+        return size <= TRANSACTION_SIZE_MAX && rows.size() <= TRANSACTION_ROWS_MAX
+                ? Stream.of(rows)
+                : rows.stream().map(List::of);
+    }
+
+    private void putAll(List<List<OutboxRow>> groups, Map<Long, byte[]> items, Map<Long, Outcome> outcomes) {
+        List<CompletableFuture<Outcome>> puts =
+                groups.stream().map(group -> putAsync(group, items)).toList();
+        // Wait once, instead of being woken for each reply.
+        CompletableFuture.allOf(puts.toArray(CompletableFuture<?>[]::new)).join();
+        for (int i = 0; i < groups.size(); i++) {
+            Outcome outcome = puts.get(i).join();
+            groups.get(i).forEach(row -> outcomes.put(row.id(), outcome));
+        }
+    }
+
+    private CompletableFuture<Outcome> putAsync(List<OutboxRow> rows, Map<Long, byte[]> items) {
         Outcome ifThrown = Outcome.REFUSED; // the path or the options are invalid
         try {
-            WorkQueue<byte[]> queue = target(row.queue()).queue();
-            ifThrown = Outcome.FAILED; // the queue's order cannot place this item
-            return CallbackFuture.awaited(queue.relayAsync(item, row.trace(), row.key()))
-                    .handle((id, wrapped) -> {
-                        if (wrapped == null) {
-                            return Outcome.PUT;
-                        }
-                        Throwable error = CallbackFuture.unwrapped(wrapped);
-                        warn(row, error);
-                        return concernsQueue(error) ? Outcome.REFUSED : Outcome.FAILED;
-                    });
+            WorkQueue<byte[]> queue = target(rows.getFirst().queue()).queue();
+            ifThrown = Outcome.FAILED; // the queue's order cannot place an item
+            List<Relayed<byte[]>> relayed = rows.stream()
+                    .map(row -> new Relayed<>(Objects.requireNonNull(items.get(row.id())), row.trace(), row.key()))
+                    .toList();
+            return CallbackFuture.awaited(queue.relayAsync(relayed)).handle((ids, wrapped) -> {
+                if (wrapped == null) {
+                    return Outcome.PUT;
+                }
+                Throwable error = CallbackFuture.unwrapped(wrapped);
+                warn(rows, error);
+                return concernsQueue(error) ? Outcome.REFUSED : Outcome.FAILED;
+            });
         } catch (RuntimeException e) {
-            warn(row, e);
+            warn(rows, e);
             return CompletableFuture.completedFuture(ifThrown);
         }
     }
@@ -93,7 +130,11 @@ final class RelayQueues {
                 || error instanceof IllegalStateException; // the queue collides with another
     }
 
-    private void warn(OutboxRow row, Throwable error) {
+    private void warn(List<OutboxRow> rows, Throwable error) {
+        if (rows.size() > 1 && outbox.client.state() == ConnectionState.CONNECTED) {
+            return; // the single puts will name the right row
+        }
+        OutboxRow row = rows.getFirst();
         (error instanceof QueueFullException ? fullQueues : failures)
                 .warn("cannot put row " + row.id() + " of the outbox into the queue " + row.queue() + " (" + error
                         + "); will retry");

@@ -74,6 +74,7 @@ final class ItemChooser implements QueueWatch.Target {
 
     private QueueIndex index = QueueIndex.ofItems(List.of());
     private boolean paused;
+    private boolean awaited;
 
     /** How many futures {@link #waitUntil} still waits for. */
     private int waits;
@@ -178,6 +179,7 @@ final class ItemChooser implements QueueWatch.Target {
 
     /** Keeps a place in line for each of the given number of calls, and wakes them when the next item is due. */
     void waitForItems(int calls) {
+        awaited = calls > 0;
         boolean choosing = waits == 0 && mayClaim();
         QueueIndex.Scheduled next = index.firstScheduled();
         if (choosing && calls > 0 && next != null) {
@@ -360,6 +362,12 @@ final class ItemChooser implements QueueWatch.Target {
         } else {
             applyNote(node, exists);
         }
+    }
+
+    /** A busy queue has about ten events for each item, and most of them come while all calls have their claims. */
+    @Override
+    public boolean isAwaited() {
+        return awaited;
     }
 
     private void applyItem(String name, boolean exists) {

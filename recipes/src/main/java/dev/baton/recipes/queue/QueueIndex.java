@@ -268,7 +268,9 @@ final class QueueIndex {
         } else if (notes.isEmpty()) {
             notesByItem.remove(item);
         }
-        update(item);
+        if (note.isDelay()) {
+            update(item);
+        }
     }
 
     boolean hasAttempts(String item) {

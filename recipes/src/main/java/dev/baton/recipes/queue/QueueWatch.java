@@ -41,6 +41,11 @@ final class QueueWatch {
 
         /** Updates the index after a watched znode was created or deleted. */
         void apply(String node, boolean exists);
+
+        /** Returns whether a call may be waiting for the next event. */
+        default boolean isAwaited() {
+            return true;
+        }
     }
 
     /** The maximum time that waiting calls rely on watches and the local clock before they check again. */
@@ -283,7 +288,9 @@ final class QueueWatch {
             changedWhileListing.put(event.path(), created);
         } else {
             target.apply(event.path(), created);
-            changed.run();
+            if (target.isAwaited()) {
+                changed.run();
+            }
         }
     }
 

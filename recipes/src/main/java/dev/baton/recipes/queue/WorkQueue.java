@@ -226,20 +226,27 @@ public final class WorkQueue<T> implements AutoCloseable {
     }
 
     /**
-     * Like {@link #put(Object)}, for an item from an outbox.
+     * An item from an outbox.
      *
      * @param key see {@link WorkItem#key()}; empty if there is none
      */
     @InternalApi
-    public String relay(T item, String traceContext, String key) {
-        return context.awaitWrite("put", path, () -> relayAsync(item, traceContext, key));
+    public record Relayed<T>(T item, String traceContext, String key) {}
+
+    /** Like {@link #putAll}, for items from an outbox. */
+    @InternalApi
+    public List<String> relay(List<Relayed<T>> items) {
+        return context.awaitWrite("put", path, () -> relayAsync(items));
     }
 
     /** Asynchronous version of {@link #relay}. */
     @InternalApi
     @CheckReturnValue
-    public CompletableFuture<String> relayAsync(T item, String traceContext, String key) {
-        return putOne(entry(order.nameOf(item), item, traceContext, key));
+    public CompletableFuture<List<String>> relayAsync(List<Relayed<T>> items) {
+        List<QueueWriter.Entry> entries = items.stream()
+                .map(one -> entry(order.nameOf(one.item), one.item, one.traceContext, one.key))
+                .toList();
+        return context.call(view -> put(view, entries));
     }
 
     private CompletableFuture<String> putOne(QueueWriter.Entry entry) {

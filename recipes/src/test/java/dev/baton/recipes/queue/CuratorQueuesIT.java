@@ -63,7 +63,7 @@ class CuratorQueuesIT extends RecipeSuite {
         }
         get(ours.putAsync(bytes("ours 1")));
         WorkItem<byte[]> held = ours.take(LIMIT);
-        get(ours.relayAsync(bytes("ours 2"), "trace", "the key of a task"));
+        get(ours.relayAsync(List.of(new WorkQueue.Relayed<>(bytes("ours 2"), "trace", "the key of a task"))));
         try (DistributedQueue<String> consumer = QueueBuilder.builder(curator, new Consumer(consumed), TEXT, items)
                 .lockPath(locks)
                 .buildQueue()) {

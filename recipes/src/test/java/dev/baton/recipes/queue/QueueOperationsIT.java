@@ -92,7 +92,7 @@ class QueueOperationsIT extends RecipeSuite {
     void aFailedItemExplainsItselfUntilItIsRetried(BackEnd on) throws Exception {
         WorkQueue<String> queue = queue(client(on), SLOW_RETRIES);
         WorkQueue<String> operator = queue(client(on), WorkQueueOptions.DEFAULT);
-        String id = get(queue.relayAsync("letter", "", "customer-42"));
+        String id = get(queue.relayAsync(List.of(new WorkQueue.Relayed<>("letter", "", "customer-42")))).getFirst();
         queue.putAll(List.of("on its first attempt", "released"));
         queue.put("delayed", HOUR);
         WorkItem<String> first = queue.take(LIMIT);
@@ -158,7 +158,7 @@ class QueueOperationsIT extends RecipeSuite {
         WorkQueue<String> queue =
                 queue(client(on), WorkQueueOptions.DEFAULT.withMaxAttempts(1).withMaxDeadLetters(2));
         for (String key : List.of("a-1", "b-1", "a-2", "b-2")) {
-            get(queue.relayAsync("letter", "trace", key));
+            get(queue.relayAsync(List.of(new WorkQueue.Relayed<>("letter", "trace", key))));
             queue.take(LIMIT).fail(key.endsWith("1") ? lookUpAddress() : new IllegalStateException("closed"));
         }
         assertThat(queue.status())
@@ -193,7 +193,7 @@ class QueueOperationsIT extends RecipeSuite {
     @OnBackEnds(calm = true)
     void aKeyCannotForgeALogLine(BackEnd on) throws Exception {
         WorkQueue<String> queue = queue(client(on), SLOW_RETRIES);
-        get(queue.relayAsync("letter", "", "42\r\nERROR forged"));
+        get(queue.relayAsync(List.of(new WorkQueue.Relayed<>("letter", "", "42\r\nERROR forged"))));
 
         assertThat(queue.take(LIMIT).toString()).contains("42").hasLineCount(1);
     }

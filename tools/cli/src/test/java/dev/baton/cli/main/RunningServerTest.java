@@ -177,7 +177,7 @@ class RunningServerTest {
         var options = WorkQueueOptions.DEFAULT.withBackoff(hour, hour);
         try (WorkQueue<String> queue = WorkQueue.on(client, "/post", DataCodec.utf8(), options)) {
             for (String key : List.of("customer-4", "customer-42")) {
-                queue.relay("letter", "", key);
+                queue.relay(List.of(new WorkQueue.Relayed<>("letter", "", key)));
                 queue.take(Duration.ofSeconds(60)).fail(new IllegalStateException("closed for " + key));
             }
 
@@ -205,7 +205,7 @@ class RunningServerTest {
         var options = WorkQueueOptions.DEFAULT.withMaxAttempts(1);
         try (WorkQueue<String> queue = WorkQueue.on(client, "/sorted", DataCodec.utf8(), options)) {
             for (String key : List.of("c-4", "c-42", "c-43", "d-1")) {
-                queue.relay("letter", "", key);
+                queue.relay(List.of(new WorkQueue.Relayed<>("letter", "", key)));
                 queue.take(Duration.ofSeconds(60)).fail(new IllegalStateException(key.endsWith("3") ? "bug" : "down"));
             }
             run(ExitCode.USAGE, "queues --purge --yes /sorted --error=");
