@@ -148,11 +148,8 @@ final class MySqlDialect implements Dialect {
     @Override
     public void deleteRows(Connection connection, Table table, List<?> ids) throws SQLException {
         // InnoDB may scan the table for a list of ids. A DELETE would then wait for the rows that others have locked,
-        // whereas an UPDATE at READ COMMITTED skips them.
-        if (!ids.isEmpty()) {
-            List<Object[]> keys = ids.stream().map(id -> new Object[] {id}).toList();
-            table.executeBatch(connection, "DELETE FROM " + table + " WHERE id = ?", keys);
-        }
+        // whereas an UPDATE at READ COMMITTED skips them. Only the form for several tables takes an index hint.
+        table.executeOnRows(connection, ids, "DELETE " + table + " FROM " + table + " FORCE INDEX (PRIMARY)");
     }
 
     /** Uses an upsert, because an UPDATE that finds no row locks the gap, and thus other keys. */

@@ -1,25 +1,25 @@
 package dev.baton.bindings.jdbc;
 
-import java.util.LinkedHashMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import dev.baton.recipes.queue.WorkQueue.Relayed;
-import dev.baton.client.event.ConnectionState;
 import dev.baton.bindings.jdbc.BacklogMachine.Outcome;
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.RecipeException;
+import dev.baton.client.event.ConnectionState;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.queue.QueueFullException;
 import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.recipes.queue.WorkQueue.Relayed;
 import dev.baton.recipes.queue.WorkQueueOptions;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The queues that a relay feeds. All calls end with the client's operation timeout. Confined to the relay's thread. */
 final class RelayQueues {
@@ -71,7 +71,8 @@ final class RelayQueues {
         putAll(together, items, outcomes);
         // A transaction fails as a whole, so only single puts tell which row is the cause, and which still fit.
         List<List<OutboxRow>> singly = together.stream()
-                .filter(group -> group.size() > 1 && outcomes.get(group.getFirst().id()) != Outcome.PUT)
+                .filter(group ->
+                        group.size() > 1 && outcomes.get(group.getFirst().id()) != Outcome.PUT)
                 .flatMap(group -> group.stream().map(List::of))
                 .toList();
         if (outbox.client.state() == ConnectionState.CONNECTED) {

@@ -92,7 +92,8 @@ class QueueOperationsIT extends RecipeSuite {
     void aFailedItemExplainsItselfUntilItIsRetried(BackEnd on) throws Exception {
         WorkQueue<String> queue = queue(client(on), SLOW_RETRIES);
         WorkQueue<String> operator = queue(client(on), WorkQueueOptions.DEFAULT);
-        String id = get(queue.relayAsync(List.of(new WorkQueue.Relayed<>("letter", "", "customer-42")))).getFirst();
+        String id = get(queue.relayAsync(List.of(new WorkQueue.Relayed<>("letter", "", "customer-42"))))
+                .getFirst();
         queue.putAll(List.of("on its first attempt", "released"));
         queue.put("delayed", HOUR);
         WorkItem<String> first = queue.take(LIMIT);

@@ -709,14 +709,28 @@ abstract class OutboxSuite {
         closeAfterTest(() -> resume.complete(null));
         waiting.join();
 
-        commit(outbox, queue, List.of("second"));
+        // These are nearly all rows, so a database would rather scan the table than look them up.
+        commit(outbox, queue, Collections.nCopies(40, "later"));
         closeAfterTest(outbox.startRelay());
         awaitRows(1);
-        assertThat(drain(queue)).containsExactly("second");
+        assertThat(drain(queue)).hasSize(40).containsOnly("later");
 
         resume.complete(null);
         awaitRows(0);
         assertThat(drain(queue)).containsExactly("first");
+    }
+
+    @Test
+    void smallItemsReachTheirQueueInOneTransaction() throws Exception {
+        commit(outbox, queue, List.of("a", "b", "c"));
+        closeAfterTest(outbox.startRelay());
+        awaitRows(0);
+
+        assertThat(client.getChildren(queue).names().stream()
+                        .map(item -> client.getData(queue + "/" + item).stat().czxid())
+                        .distinct())
+                .hasSize(1);
+        assertThat(drain(queue)).containsExactly("a", "b", "c");
     }
 
     @Test
