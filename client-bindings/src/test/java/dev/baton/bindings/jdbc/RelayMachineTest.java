@@ -158,7 +158,7 @@ class RelayMachineTest {
         queue.quota = 0;
         List<Item> items = times(5_000, () -> world.put(queue, 10));
         world.run(ofSeconds(120));
-        assertThat(queue.reads).isLessThan(200);
+        assertThat(queue.reads).isLessThan(BacklogMachine.SCAN_ROWS + 100); // the first batch, and then a few at a time
 
         queue.quota = ROOMY;
         world.run(ofSeconds(31));

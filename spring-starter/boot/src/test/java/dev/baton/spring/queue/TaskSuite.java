@@ -293,12 +293,12 @@ abstract class TaskSuite extends OutboxSuite {
 
     @Test
     void aBacklogOfNewItemsDoesNotHoldUpDueTasks() throws Exception {
-        commit(outbox, queue + "-busy", Collections.nCopies(500, "item"));
+        commit(outbox, queue + "-busy", Collections.nCopies(1_000, "item"));
         Connection connection = closeAfterTest(source.getConnection());
         for (int i = 0; i < 40; i++) { // more than can overtake the new rows at once
             schedule(connection, "key " + i, "x", PAST);
         }
-        assertThat(busyItemsAheadOf(40)).isLessThan(300);
+        assertThat(busyItemsAheadOf(40)).isLessThan(600); // three batches
     }
 
     @Test
