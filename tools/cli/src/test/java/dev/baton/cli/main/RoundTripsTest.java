@@ -30,6 +30,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** No command waits for each of many znodes, jobs, queues, locks or dead letters in turn. */
 @Timeout(120)
+@Tag("extended")
 class RoundTripsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
