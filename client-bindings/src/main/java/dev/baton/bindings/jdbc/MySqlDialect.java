@@ -147,9 +147,12 @@ final class MySqlDialect implements Dialect {
 
     @Override
     public void deleteRows(Connection connection, Table table, List<?> ids) throws SQLException {
-        // InnoDB may scan the table for a list of ids. A DELETE would then wait for the rows that others have locked,
-        // whereas an UPDATE at READ COMMITTED skips them. Only the form for several tables takes an index hint.
-        table.executeOnRows(connection, ids, "DELETE " + table + " FROM " + table + " FORCE INDEX (PRIMARY)");
+        // InnoDB may scan the table for a list of ids, even with FORCE INDEX. A DELETE would then wait for the rows
+        // that others have locked, whereas an UPDATE at READ COMMITTED skips them.
+        if (!ids.isEmpty()) {
+            List<Object[]> keys = ids.stream().map(id -> new Object[] {id}).toList();
+            table.executeBatch(connection, "DELETE FROM " + table + " WHERE id = ?", keys);
+        }
     }
 
     /** Uses an upsert, because an UPDATE that finds no row locks the gap, and thus other keys. */
@@ -186,11 +189,6 @@ final class MySqlDialect implements Dialect {
     public String upsert(String into, List<String> columns) {
         return "INSERT" + into + " ON DUPLICATE KEY UPDATE "
                 + columns.stream().map(name -> name + " = VALUES(" + name + ")").collect(joining(", "));
-    }
-
-    @Override
-    public boolean indexesEndWithId() {
-        return true;
     }
 
     /** Otherwise MariaDB reads a queue's keys from the first one on, also for a late page. */
