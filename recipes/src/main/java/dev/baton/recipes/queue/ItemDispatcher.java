@@ -229,13 +229,20 @@ final class ItemDispatcher<T> {
                 return;
             }
             end();
-            if (request != null && chooser.isClaimable(choice)) {
-                request.missed();
+            if (chooser.isClaimable(choice)) {
+                keepOrder();
             }
             if (outcome instanceof Failed failed && !failed.retry()) {
                 call.stop(failed.error());
             } else {
                 tryAnotherItem();
+            }
+        }
+
+        /** Keeps the items that were claimed behind this one from overtaking it, now that it stays in the queue. */
+        private void keepOrder() {
+            if (request != null) {
+                request.missed();
             }
         }
 
@@ -271,6 +278,7 @@ final class ItemDispatcher<T> {
             // servers have ordered before the claim is known by now, because watch events arrive before replies.
             if (context.isClosing() || chooser.isPaused() || !call.result.complete(Optional.of(item))) {
                 item.release();
+                keepOrder();
                 tryAnotherItem();
             }
         }

@@ -197,6 +197,26 @@ class ClaimAheadIT extends RecipeSuite {
         assertThat(queue.size()).isZero();
     }
 
+    /** The first claim on its way returns during the pause, and the next one after it. */
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aShortPauseKeepsTheOrder(BackEnd kind) {
+        WorkQueue<String> queue = backlog(kind, WorkQueueOptions.DEFAULT);
+        String pause = path + "-state/paused";
+
+        // One connection carries these requests and the claims, so the server applies them in this order.
+        drain(kind, queue, item -> {
+            if (isMiddle(item)) {
+                // On a slow machine, the next item may not start before the pause is known.
+                var unused = client.createAsync(pause, new byte[0]).thenCompose(done -> client.deleteAsync(pause));
+            } else if (item.value().equals(ALL.get(MIDDLE + 1))) {
+                var unused = client.deleteAsync(pause);
+            }
+        });
+
+        assertThat(started).containsExactlyElementsOf(ALL);
+    }
+
     @ParameterizedTest
     @OnBackEnds(calm = true)
     void closeReturnsTheWaitingItemsAndAwaitsEveryAcknowledgment(BackEnd kind) throws Exception {

@@ -135,6 +135,9 @@ final class ConsumerWorkload extends WorkQueueWorkload {
             running++;
             if (random.oneIn(12)) {
                 soon(4, () -> finish(work, item));
+            } else if (random.oneIn(20) && recipeWorkloads.isOpen() && !recipeWorkloads.isCalming()) {
+                // An operator's pause rarely finds items waiting, but this one does.
+                track(queue().pauseAsync(), paused -> finish(work, item), error -> finish(work, item));
             } else {
                 later(1, () -> finish(work, item));
             }
