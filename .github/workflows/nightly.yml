@@ -21,7 +21,7 @@ jobs:
       - uses: ./.github/actions/maven
       - uses: actions/setup-node@v6
         with: { node-version: 26, package-manager-cache: false }
-      - run: .ci/extended --require-containers -Dbaton.full=true
+      - run: .ci/extended --require-tools -Dbaton.full=true
       - if: failure()
         uses: actions/upload-artifact@v7
         with: { name: reports, path: "**/target/*-reports/" }

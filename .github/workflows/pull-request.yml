@@ -64,7 +64,7 @@ jobs:
       - uses: ./.github/actions/maven
       - uses: actions/setup-node@v6
         with: { node-version: 26, package-manager-cache: false }
-      - run: .ci/extended --require-containers
+      - run: .ci/extended --require-tools
       - if: failure()
         uses: actions/upload-artifact@v7
         with: { name: reports-extended, path: "**/target/*-reports/" }

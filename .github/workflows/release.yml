@@ -24,7 +24,7 @@ jobs:
       - uses: actions/setup-node@v6
         with: { node-version: 26, package-manager-cache: false }
       - run: .ci/check
-      - run: .ci/extended --require-containers
+      - run: .ci/extended --require-tools
       - run: .ci/release upgrade "$GITHUB_REF_NAME"
 
   central:

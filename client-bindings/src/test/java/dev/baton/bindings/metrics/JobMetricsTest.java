@@ -106,7 +106,7 @@ class JobMetricsTest {
                     .redirectErrorStream(true)
                     .start();
         } catch (IOException e) {
-            throw new TestAbortedException("the tests of the alerts need promtool of Prometheus", e);
+            throw new TestAbortedException("promtool of Prometheus is not installed", e);
         }
         String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(promtool.waitFor()).as(output).isZero();

@@ -20,7 +20,7 @@ public @interface NeedsKazoo {
     /** Decides per test, not per class, so that the report counts every test. */
     final class Condition implements ExecutionCondition {
         private static final String NOT_RUN =
-                "not run: /usr/bin/python3 has no kazoo. On Debian and Ubuntu: apt-get install python3-kazoo";
+                "not run: kazoo is not installed for /usr/bin/python3. On Debian: apt-get install python3-kazoo";
 
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {

@@ -83,7 +83,7 @@ class ChartIT {
 
     @BeforeEach
     void needsHelm() {
-        assumeTrue(Programs.isInstalled("helm"), "the tests of the chart need helm");
+        assumeTrue(Programs.isInstalled("helm"), "helm is not installed");
     }
 
     /** Rejects unknown fields, duplicate keys and wrong types. The generated classes would accept them all. */
@@ -460,7 +460,7 @@ class ChartIT {
     }
 
     private void testAlerts(String test) throws IOException {
-        assumeTrue(Programs.isInstalled("promtool"), "the tests of the alerts need promtool of Prometheus");
+        assumeTrue(Programs.isInstalled("promtool"), "promtool of Prometheus is not installed");
         JsonNode rules =
                 find(render(CHART, "everything"), "PrometheusRule", "baton").path("spec");
         YAML.writeValue(dir.resolve("rules.yml").toFile(), rules);

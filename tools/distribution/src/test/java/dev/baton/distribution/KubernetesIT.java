@@ -81,7 +81,7 @@ class KubernetesIT {
         Stream.concat(ControlPlane.PROGRAMS.stream(), Stream.of("helm", "docker"))
                 .forEach(program -> assumeTrue(
                         Programs.isInstalled(program),
-                        "no container can start without " + program + ", see .ci/install-tools --full"));
+                        "no container can start: " + program + " is not installed, see .ci/install-tools --full"));
         assumeTrue(Programs.run("docker", "version").code() == 0, "no container can start without a Docker engine");
         String base = System.getProperty("baton.test.baseImage");
         Programs.run(

@@ -217,7 +217,7 @@ class RunbookIT {
     /** The machines' firewalls drop the packets of existing election connections, but accept new connections. */
     @Test
     void membersElectALeaderAlthoughFirewallsHaveForgottenTheirConnections() {
-        assumeTrue(run("zk1", "command -v nft || true").contains("/nft"), "the firewalls need nftables");
+        assumeTrue(run("zk1", "command -v nft || true").contains("/nft"), "nftables is not installed");
         awaitHealthy();
         String leader = MEMBERS.stream()
                 .filter(member -> run(member, "curl -s localhost:8080/commands/leader")

@@ -295,7 +295,7 @@ class ReleaseIT {
                     + " -DforkCount=0" // Run the tests in Maven's process, which saves two JVM starts.
                     + " -Dbaton.test.baseImage=no-such-image:1"; // Keeps any container from starting.
             assertThat(workspace.run(project, command).success())
-                    .contains("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0")
+                    .contains("Tests run: 3, Failures: 0, Errors: 0, Skipped: 0")
                     .contains("Tests run: " + (examples + 2) + ", Failures: 0, Errors: 0, Skipped: 2");
         } finally {
             apache.shutdown();
@@ -567,7 +567,7 @@ class ReleaseIT {
         String installed = workspace.run(folder, "gradle --version").output();
         assumeTrue(
                 find(installed, "(?m)^Gradle (\\d+)").stream().anyMatch(major -> Integer.parseInt(major) >= 8),
-                "not run: the test needs Gradle 8 or later");
+                "not run: Gradle 8 or later is not installed");
         String command = "gradle --no-daemon '-Dorg.gradle.jvmargs=" + Workspace.JVM_OPTIONS + "' -q " + arguments;
         return workspace.run(project, command).success();
     }

@@ -73,7 +73,6 @@ final class UserProjects {
         write(project.resolve("pom.xml"), buildFile(dependencies));
         write(project.resolve("src/main/java/FirstLock.java"), block(readme, "java", "class FirstLock"));
         write(project.resolve("src/test/java/FirstLockTest.java"), resource("FirstLockTest.java.txt"));
-        write(project.resolve("src/test/java/LedgerLockTest.java"), imports() + block(readme, "java", "@BatonTest"));
     }
 
     /**
@@ -114,14 +113,6 @@ final class UserProjects {
         String build = block(guide, "xml", "<build>");
         return file.substring(0, file.indexOf("<dependencyManagement>")) + bom + "<dependencies>" + dependencies
                 + "</dependencies>" + build.replace("</plugin>", excludes + "</plugin>") + "</project>";
-    }
-
-    /** Returns the imports that an IDE adds to a snippet. */
-    private static String imports() {
-        return "import static org.junit.jupiter.api.Assertions.assertTrue;\n"
-                + Stream.of("dev.baton.client", "dev.baton.recipes", "dev.baton.recipes.lock", "dev.baton.testing")
-                        .map(name -> "import " + name + ".*;\n")
-                        .reduce("import java.time.Duration;\nimport org.junit.jupiter.api.Test;\n", String::concat);
     }
 
     private static String block(String page, String language, String part) {

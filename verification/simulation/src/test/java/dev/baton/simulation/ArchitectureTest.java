@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final JavaClasses SIMULATION = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(location -> !location.contains("/quick/test-classes/"))
+            .withImportOption(location -> !location.contains("/test-classes/"))
             .importPackages("dev.baton.simulation");
 
     private static final String[] WORLDS = {

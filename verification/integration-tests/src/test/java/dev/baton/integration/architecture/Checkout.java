@@ -31,7 +31,7 @@ record Checkout(Path root) {
             assumeTrue(
                     Stream.of(System.getenv("PATH").split(File.pathSeparator))
                             .anyMatch(folder -> Files.isExecutable(Path.of(folder, program))),
-                    "not run: there is no " + program + ". See docs/contributing/site.md");
+                    "not run: " + program + " is not installed. See docs/contributing/site.md");
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.baton.simulation.client;
 
+import dev.baton.simulation.check.Searches;
 import dev.baton.simulation.check.Linearizability;
 import dev.baton.simulation.check.Linearizability.Action;
 import dev.baton.simulation.check.Linearizability.Operation;
@@ -95,14 +96,19 @@ final class Registers {
         return current.get(index);
     }
 
-    void finish() {
+    /** Checks that the history of each register is linearizable. */
+    Searches finish() {
+        Searches searches = Searches.NONE;
         for (Register register : all) {
+            Outcome outcome = Linearizability.check(register.known());
             ViolationError.unless(
-                    Linearizability.check(register.known()) != Outcome.NOT_LINEARIZABLE,
+                    outcome != Outcome.NOT_LINEARIZABLE,
                     "LIN",
                     "the history of %s is not linearizable: %s",
                     register.path,
                     register.known());
+            searches = searches.plus(outcome);
         }
+        return searches;
     }
 }

@@ -1,5 +1,6 @@
 package dev.baton.simulation.client;
 
+import dev.baton.simulation.check.Searches;
 import dev.baton.simulation.check.ClientChecker;
 import dev.baton.simulation.check.HistoryChecker;
 import dev.baton.simulation.context.SimContext;
@@ -92,9 +93,9 @@ public final class SharedWorkload {
         return locks;
     }
 
-    /** Checks what must hold at the end of the run. */
-    public void finish() {
+    /** Checks what must hold at the end of the run, and returns how many histories it has searched. */
+    public Searches finish() {
         clientChecker.finish();
-        registers.finish();
+        return registers.finish();
     }
 }

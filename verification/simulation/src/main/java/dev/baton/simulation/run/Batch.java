@@ -1,5 +1,6 @@
 package dev.baton.simulation.run;
 
+import dev.baton.simulation.check.Searches;
 import dev.baton.simulation.context.Coverage;
 import dev.baton.simulation.fault.Fault;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ public final class Batch {
             long steps,
             long decided,
             long epochs,
+            Searches searches,
             long wallNanos,
             Coverage coverage,
             List<SimulationFailedError> failures) {
@@ -50,6 +52,7 @@ public final class Batch {
                     steps + other.steps,
                     decided + other.decided,
                     epochs + other.epochs,
+ searches.plus(other.searches),
                     wallNanos + other.wallNanos,
                     all,
                     failed);
@@ -58,9 +61,9 @@ public final class Batch {
         /** Returns a one-line summary. */
         public String summary() {
             return String.format(
-                    "%d seeds, %d runs, %.1f simulated hours, %d steps, %d decided, %d epochs, %.1f s, %.0f x real"
-                            + " time, %d failures",
-                    seeds, runs, simulatedHours(), steps, decided, epochs, wallNanos / 1e9, speed(), failures.size());
+                    "%d seeds, %d runs, %.1f simulated hours, %d steps, %d transactions, %d epochs, %s, %.1f s,"
+                            + " %.0f x real time, %d failures",
+                    seeds, runs, simulatedHours(), steps, decided, epochs, searches, wallNanos / 1e9, speed(), failures.size());
         }
     }
 
@@ -80,6 +83,7 @@ public final class Batch {
     private long steps;
     private long decided;
     private long epochs;
+    private Searches searches = Searches.NONE;
 
     /**
      * @param twiceMax how many seeds, counting from the first, are run twice to check that they are deterministic
@@ -109,7 +113,7 @@ public final class Batch {
             thread.join();
         }
         long took = System.nanoTime() - begun;
-        return new Report(seeds, runs, simulatedNanos, steps, decided, epochs, took, coverage, List.copyOf(failures));
+        return new Report(seeds, runs, simulatedNanos, steps, decided, epochs, searches, took, coverage, List.copyOf(failures));
     }
 
     private void work() {
@@ -151,6 +155,7 @@ public final class Batch {
         steps += result.steps();
         decided += result.decided();
         epochs += result.epochs();
+        searches = searches.plus(result.searches());
         coverage.add(result.coverage());
     }
 

@@ -1,5 +1,6 @@
 package dev.baton.simulation.run;
 
+import dev.baton.simulation.check.Searches;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.explorer.Schedule;
 import dev.baton.simulation.fault.Fault;
@@ -48,7 +49,7 @@ public enum Mode {
         } catch (AssertionError | RuntimeException e) {
             throw new SimulationFailedError(seed, this, schedule.steps(), context.now(), faults, e);
         }
-        return Simulation.Result.of(context, schedule.steps(), schedule.history());
+        return Simulation.Result.of(context, schedule.steps(), schedule.history(), Searches.NONE);
     }
 
     boolean isRoutine() {

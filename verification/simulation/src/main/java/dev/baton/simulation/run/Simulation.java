@@ -1,5 +1,6 @@
 package dev.baton.simulation.run;
 
+import dev.baton.simulation.check.Searches;
 import dev.baton.client.session.HostPort;
 import dev.baton.client.session.Receipts;
 import dev.baton.server.quorum.QuorumVerifier;
@@ -52,14 +53,15 @@ public final class Simulation implements SimCluster {
      * @param steps number of events
      * @param nanos simulated time
      */
-    public record Result(long traceHash, long steps, long nanos, int decided, int epochs, Coverage coverage) {
-        static Result of(SimContext context, long steps, HistoryChecker history) {
+    public record Result(long traceHash, long steps, long nanos, int decided, int epochs, Searches searches, Coverage coverage) {
+        static Result of(SimContext context, long steps, HistoryChecker history, Searches searches) {
             return new Result(
                     context.traceHash(),
                     steps,
                     context.now(),
                     history.decidedCount(),
                     history.epochCount(),
+ searches,
                     context.coverage());
         }
 
@@ -126,6 +128,7 @@ public final class Simulation implements SimCluster {
     private final List<SimClient> clients = new ArrayList<>();
     private final List<RecipeWorkload> workloads = new ArrayList<>();
     private final SharedWorkload workload;
+    private Searches searches = Searches.NONE;
     private final FaultInjector injector;
     private final @Nullable Operator operator;
     private final List<Fault> faults;
@@ -328,7 +331,7 @@ public final class Simulation implements SimCluster {
         } finally {
             SimThread.finishAll();
         }
-        return Result.of(context, context.events().steps(), historyChecker);
+        return Result.of(context, context.events().steps(), historyChecker, searches);
     }
 
     private void runAndHeal() {
@@ -342,7 +345,7 @@ public final class Simulation implements SimCluster {
         live();
         idle();
         leave();
-        workload.finish();
+        searches = workload.finish();
         historyChecker.checkEphemerals();
         if (mode.isRoutine()) {
             return;

@@ -1,5 +1,6 @@
 package dev.baton.simulation.run;
 
+import dev.baton.simulation.check.Searches;
 import dev.baton.simulation.fault.Fault;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * --faults LIST        use this schedule instead of the one of the seed
  * </pre>
  *
- * The exit code is 0 if no run failed, and 1 otherwise. For a failure, the simulator prints the shrunk schedule and the
- * command that repeats it.
+ * The exit code is 1 if a run failed, if no seed ran, if a long run has missed a coverage point, or if too many searches
+ * for a linearization gave up. For a failure, the simulator prints the shrunk schedule and the command that repeats it.
  */
 public final class SimulationMain {
     private static final int SHRINK_RUNS_MAX = 300;
@@ -90,7 +91,7 @@ public final class SimulationMain {
         try {
             Simulation.Result result = mode(options).run(seed, faults, options.containsKey("print"));
             System.out.println("seed " + seed + ": " + result);
-            return true;
+            return areDecided(result.searches());
         } catch (SimulationFailedError e) {
             tell(e, !options.containsKey("print") && !options.containsKey("no-shrink"));
             return false;
@@ -126,8 +127,9 @@ public final class SimulationMain {
                 part.failures().forEach(failure -> System.out.println("failed: " + failure.replay()));
             }
         }
-        if (report == null) {
-            return true;
+        if (report == null || report.seeds() == 0) {
+            System.out.println("FAILED no seed has run: --seeds and --seconds must be positive");
+            return false;
         }
         System.out.println(report.summary());
         System.out.println("reached: " + report.coverage());
@@ -141,7 +143,15 @@ public final class SimulationMain {
         if (tame) {
             System.out.println("never reached: " + report.coverage().missing());
         }
-        return report.failures().isEmpty() && !tame;
+        return areDecided(report.searches()) && report.failures().isEmpty() && !tame;
+    }
+
+    @SuppressWarnings("SystemOut")
+    private static boolean areDecided(Searches searches) {
+        if (searches.gaveUpTooOften()) {
+            System.out.println("FAILED LIN more than one search in " + Searches.RARE + " gave up: " + searches);
+        }
+        return !searches.gaveUpTooOften();
     }
 
     @SuppressWarnings("SystemOut")

@@ -145,10 +145,7 @@ class EnsembleTest {
         ensemble.ok(there, new Exists.Request("/more", false));
     }
 
-    /**
-     * Regression: two followers could not elect a leader for minutes, because each sent its votes into a dead
-     * connection.
-     */
+    /** Two followers that each send their votes into a dead connection cannot elect a leader. */
     @Test
     void membersReplaceAForgottenElectionConnectionWithinFourTicks() {
         Ensemble ensemble = Ensemble.started(5, 3, 0);

@@ -21,7 +21,7 @@ class ForwardingBoundTest {
 
     private static final ServerLimits LIMITS = new ServerLimits(1_000, 4 << 20, 16 << 20, 4_096, BYTES_MAX, 8, 100);
 
-    /** Regression: after an outage, a learner once requested the sessions of all returning clients at the same time. */
+    /** After an outage, all clients return at the same time. */
     @Test
     void aLearnerAsksForNoMoreSessionsThanFitAndForTheRestInTheirTurn() {
         int openingBytes = 260;

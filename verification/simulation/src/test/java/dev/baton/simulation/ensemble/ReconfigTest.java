@@ -276,8 +276,8 @@ class ReconfigTest {
     }
 
     /**
-     * Regression: a member that was a voter only in the pending configuration ignored the other voters because their
-     * election round was lower than its own.
+     * A member that is a voter only in the pending configuration must not ignore the other voters because their
+     * election round is lower than its own.
      */
     @Test
     void aMemberWithoutAVoteTakesTheRoundOfTheVoters() {
@@ -294,8 +294,8 @@ class ReconfigTest {
     }
 
     /**
-     * Covers two regressions. A member that was a voter only in the pending configuration did not know that, and sent
-     * no vote. And a new configuration needed acknowledgments from members that were still observers, which send none.
+     * A member that is a voter only in the pending configuration must know that, and vote. It must also follow, because
+     * the new configuration needs its acknowledgment, and observers send none.
      */
     @Test
     void anObserverVotesAndFollowsIfAPendingConfigurationGivesItAVote() {
@@ -339,8 +339,8 @@ class ReconfigTest {
     }
 
     /**
-     * The next leader still stores the old member list, but must use the new quorum. The history checker once fell back
-     * to the stored list here, and wrongly reported that a commit lacked a quorum.
+     * The next leader still stores the old member list, but must use the new quorum. So must the history checker, or
+     * it would report that a commit lacks a quorum.
      */
     @Test
     void aLeaderThatMissedTheCommitOfAChangeUsesTheNewQuorum() {

@@ -45,7 +45,7 @@ class RunTest {
 
     /**
      * The epochs in this run have a hundred transactions and are shorter than the session timeout. A dead client's
-     * ephemeral znodes used to stay forever.
+     * ephemeral znodes must be deleted all the same.
      */
     @Test
     @Tag("extended")
@@ -58,8 +58,8 @@ class RunTest {
     }
 
     /**
-     * Regression: after a lost reply, two barrier phases completed before the participant could check whether its
-     * arrival had counted. It found no trace of its phase, and arrived a second time.
+     * After a lost reply, two barrier phases complete before the participant can check whether its arrival has
+     * counted. It finds no trace of its phase, but must not arrive a second time.
      */
     @Test
     @Tag("extended")

@@ -155,7 +155,8 @@ class SimulationTest {
                             + smallest.getMessage() + "\n  replay: " + smallest.replay(),
                     failure);
         }
-        assertThat(report.seeds()).isPositive();
+        assertThat(report.searches().histories()).isPositive();
+        assertThat(report.searches().gaveUpTooOften()).as(report.summary()).isFalse();
         Set<CoveragePoint> missing = report.coverage().missing();
         missing.retainAll(reachedBy(report.seeds()));
         assertThat(missing)
@@ -185,6 +186,7 @@ class SimulationTest {
         assertThat(report.failures())
                 .extracting(failure -> failure.getMessage() + "\n  replay: " + failure.replay())
                 .isEmpty();
+        assertThat(report.searches().gaveUpTooOften()).as(report.summary()).isFalse();
     }
 
     /** Returns the coverage points that this many consecutive seeds must reach, wherever they start. */

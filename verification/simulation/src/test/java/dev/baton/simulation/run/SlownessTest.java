@@ -27,8 +27,8 @@ class SlownessTest {
     }
 
     /**
-     * Regression: a take timed out while the client was deleting its item. The caller was told that the queue was
-     * empty, and the item was lost.
+     * A take can time out while the client is deleting its item. If the caller were then told that the queue is empty,
+     * the item would be lost.
      */
     @Test
     @Tag("extended")
