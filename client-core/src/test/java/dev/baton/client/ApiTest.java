@@ -83,6 +83,7 @@ class ApiTest {
                 .doesNotContain("canary");
     }
 
+    /** Also rules out apache/curator#1248, in which a session timeout overflowed in a conversion. */
     @Test
     void optionsAreCopiesAndRefuseWhatMakesNoSense() {
         ClientOptions base = ClientOptions.of("a:1/app");

@@ -210,6 +210,7 @@ class ClientDriverTest {
         }
     }
 
+    /** CURATOR-126, 673 and 720: calls never completed when the client was closed. */
     @Test
     void everyCallEndsWhenTheClientIsClosedOnASilentServer() {
         try (FakeServer server = new FakeServer(connection -> {
@@ -282,6 +283,7 @@ class ClientDriverTest {
         }
     }
 
+    /** ZOOKEEPER-4504: a blocking call in a callback, which deleted a subtree, never returned. */
     @Test
     void closingInACallbackDoesNotDeadlock() throws Exception {
         try (FakeServer server = new FakeServer(FakeServer::wellBehaved)) {

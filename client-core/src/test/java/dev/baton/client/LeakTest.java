@@ -35,6 +35,10 @@ class LeakTest {
         SUSPENDED
     }
 
+    /**
+     * ZOOKEEPER-3059, 3706, 4309, 4367, 4736 and 5059: closed clients and failed connection attempts left threads and
+     * sockets behind. In apache/curator#1264, #1277 and #1292, watches, threads or loops remained after a close.
+     */
     @Test
     void nothingIsLeftAfterManyClients() {
         try (FakeServer good = new FakeServer(FakeServer::wellBehaved);

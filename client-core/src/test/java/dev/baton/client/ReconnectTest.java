@@ -29,6 +29,7 @@ class ReconnectTest {
         return InetAddress.getByName(literal);
     }
 
+    /** ZOOKEEPER-2184, 3100 and 4708: the client looked up a name only once, or tried only one of its addresses. */
     @Test
     void aNameIsLookedUpForEveryAttemptAndAllItsAddressesAreTried() throws InterruptedException {
         List<String> asked = new CopyOnWriteArrayList<>();
@@ -71,6 +72,7 @@ class ReconnectTest {
         assertThat(firstChoices).containsOnly(found.get(0), found.get(1));
     }
 
+    /** ZOOKEEPER-2184 and 4708: the client looked up a name only once. */
     @Test
     void aHostThatIsNotFoundYetIsAskedForAgain() throws InterruptedException {
         AtomicReference<Boolean> known = new AtomicReference<>(false);

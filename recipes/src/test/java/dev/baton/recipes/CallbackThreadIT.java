@@ -53,6 +53,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests blocking calls in callbacks: requests work, and calls that could deadlock are refused. */
 class CallbackThreadIT extends RecipeSuite {
+    /** ZOOKEEPER-4504: deleting a subtree in a callback blocked forever. */
     @ParameterizedTest
     @OnBackEnds(calm = true)
     void requestsWorkInACallback(BackEnd kind) throws Exception {

@@ -27,7 +27,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests for recipe bugs that were reported against other libraries and that no other suite covers. */
 class ReportedLockBugsIT extends RecipeSuite {
-    /** KAZOO-732 and KAZOO-760: a non-blocking attempt left its znode behind if the connection broke during cleanup. */
+    /**
+     * In python-zk/kazoo#732 and #760, a non-blocking attempt left its znode behind if the connection broke during
+     * cleanup.
+     */
     @ParameterizedTest
     @OnBackEnds
     void anAttemptThatDoesNotWaitLeavesNothingWhenTheConnectionBreaks(BackEnd kind) throws Exception {
@@ -43,7 +46,7 @@ class ReportedLockBugsIT extends RecipeSuite {
         assertHeld(held);
     }
 
-    /** KAZOO-430 and KAZOO-650: non-blocking attempts blocked each other, even between readers and writers. */
+    /** In python-zk/kazoo#430 and #650, non-blocking attempts blocked each other, as did readers and writers. */
     @ParameterizedTest
     @OnBackEnds
     void attemptsThatDoNotWaitNeverBlockEachOther(BackEnd kind) throws Exception {
@@ -66,7 +69,7 @@ class ReportedLockBugsIT extends RecipeSuite {
         awaitChildren(kind, path + "/rw", 0);
     }
 
-    /** KAZOO-482: acquiring on a closed client hung forever. */
+    /** In python-zk/kazoo#482, an acquisition on a closed client hung forever. */
     @ParameterizedTest
     @OnBackEnds(slow = true)
     void everyAcquisitionOnAClosedClientFailsAtOnce(BackEnd kind) {
@@ -91,7 +94,7 @@ class ReportedLockBugsIT extends RecipeSuite {
                 .hasCauseInstanceOf(ClientClosedException.class);
     }
 
-    /** ETCD-11456 and ETCD-16221: a client acquired a lock for a session that had expired during the wait. */
+    /** In etcd-io/etcd#11456 and #16221, a client acquired a lock although its lease had expired during the wait. */
     @ParameterizedTest
     @OnBackEnds(slow = true)
     @Tag("extended")

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SequenceExhaustedIT extends RecipeSuite {
     private static final int LAST = Integer.MAX_VALUE;
 
+    /** In python-zk/kazoo#730, an overflow of the sequence numbers changed the order of the participants. */
     @ParameterizedTest
     @MethodSource("dev.baton.testing.harness.ServerProduct#tested")
     void recipesThatOrderBySequenceNumbersFailWithAdvice(ServerProduct kind) throws Exception {

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 class WatchesLeftIT extends RecipeSuite {
     private static final int LOCKS = 500;
 
-    /** CURATOR-710, CURATOR-343 and KAZOO-543. */
+    /** CURATOR-343, CURATOR-710 and python-zk/kazoo#543: watches that nobody needed stayed on the server. */
     @ParameterizedTest
     @OnBackEnds
     void aThousandAcquisitionsThatTimeOutLeaveNone(BackEnd kind) throws Exception {

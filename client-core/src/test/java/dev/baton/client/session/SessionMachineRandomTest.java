@@ -48,6 +48,7 @@ class SessionMachineRandomTest {
     private static final int STEPS = 1_500;
     private static final String WATCHED = "/w";
 
+    /** ZOOKEEPER-3652: the client discarded requests because its state had changed meanwhile. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void survivesFaults(long base) {

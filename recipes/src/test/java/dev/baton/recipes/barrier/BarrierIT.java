@@ -50,7 +50,7 @@ class BarrierIT extends RecipeSuite {
                 inTime(DistributedBarrier.on(client(kind), path).awaitAsync(LIMIT));
         CompletableFuture<Boolean> cancelled = barrier.awaitAsync(LIMIT);
         cancelled.cancel(false);
-        // Neither setting the barrier again nor changing its data may release the waiter (Curator GH-1290).
+        // Neither setting the barrier again nor changing its data may release the waiter (apache/curator#1290).
         for (int i = 0; i < 20; i++) {
             get(observer(kind).setDataAsync(path, bytes("still set " + i)));
         }

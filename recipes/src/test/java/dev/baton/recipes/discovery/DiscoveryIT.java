@@ -114,6 +114,7 @@ class DiscoveryIT extends RecipeSuite {
         assertThatThrownBy(() -> mine.updateAsync(now -> instance("b"))).isInstanceOf(IllegalArgumentException.class);
     }
 
+    /** CURATOR-146, 164 and 181: an old or a wrong registration came back. */
     @ParameterizedTest
     @OnBackEnds
     void theNextSessionRegistersTheInstanceWithItsLastUpdate(BackEnd kind) throws Exception {

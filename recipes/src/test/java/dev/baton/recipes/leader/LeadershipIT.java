@@ -163,6 +163,7 @@ class LeadershipIT extends RecipeSuite {
         assertThat(get(first.elected()).isHeld()).isTrue();
     }
 
+    /** In etcd-io/etcd#17470, a client kept renewing a lease although the code that used it had failed. */
     @ParameterizedTest
     @OnBackEnds(slow = true)
     void onlyTheHealthyLead(BackEnd kind) throws Exception {
@@ -333,7 +334,10 @@ class LeadershipIT extends RecipeSuite {
         assertThat(diary.entries()).containsOnlyOnce("elected");
     }
 
-    /** CURATOR-498, 620, 652, 653 and 696: two leaders after sessions were lost. */
+    /**
+     * CURATOR-498, 620, 652, 653 and 696: there were two leaders after a reconnection, because a latch accepted a znode
+     * of its former session, or a late callback.
+     */
     @ParameterizedTest
     @OnBackEnds
     @Tag("extended")

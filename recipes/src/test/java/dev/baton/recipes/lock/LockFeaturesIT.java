@@ -255,6 +255,10 @@ class LockFeaturesIT extends RecipeSuite {
         assertHeld(cohort.acquire(LIMIT));
     }
 
+    /**
+     * In etcd-io/etcd#17470, a client kept renewing a lease although the code that used it had failed. Baton releases
+     * such a lock only if it has a {@code maxHold} or a health check.
+     */
     @ParameterizedTest
     @OnBackEnds
     void aLockIsGivenUpWhenItWasHeldTooLong(BackEnd kind) throws Exception {
@@ -274,7 +278,10 @@ class LockFeaturesIT extends RecipeSuite {
         assertThat(brief.lost()).isNotDone();
     }
 
-    /** A holder whose health check fails must stop its task and lose the lock, although its session is still alive. */
+    /**
+     * A holder whose health check fails must stop its task and lose the lock, although its session is still alive. In
+     * etcd-io/etcd#17470, a client kept renewing the lease of such a holder.
+     */
     @ParameterizedTest
     @OnBackEnds
     void anUnhealthyHolderStopsItsTaskAndLosesTheLock(BackEnd kind) throws Exception {
@@ -383,6 +390,7 @@ class LockFeaturesIT extends RecipeSuite {
         theirs.release();
     }
 
+    /** In etcd-io/etcd#10811, a holder that was cut off continued to write. */
     @ParameterizedTest
     @OnBackEnds(ensembles = true)
     void aFencedTransactionFailsAfterTheRelease(BackEnd kind) throws Exception {
@@ -423,6 +431,7 @@ class LockFeaturesIT extends RecipeSuite {
         assertThat(Thread.currentThread().isInterrupted()).isFalse();
     }
 
+    /** CURATOR-465: work continued although the client had lost the lock. */
     @ParameterizedTest
     @OnBackEnds(slow = true)
     @Tag("extended")

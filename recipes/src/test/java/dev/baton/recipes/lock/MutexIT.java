@@ -232,6 +232,7 @@ class MutexIT extends RecipeSuite {
         assertThat(held.lost()).isNotDone();
     }
 
+    /** CURATOR-24, 42 and 678: a release without a connection left the znode behind. */
     @ParameterizedTest
     @OnBackEnds
     void aReleaseWithoutAConnectionIsSentLater(BackEnd kind) throws Exception {
@@ -264,6 +265,7 @@ class MutexIT extends RecipeSuite {
         assertThat(held.state()).isEqualTo(LockState.LOST);
     }
 
+    /** In etcd-io/etcd#19597, a client continued to wait after its session had expired. */
     @ParameterizedTest
     @OnBackEnds
     void aWaitingParticipantCreatesADeletedNodeAgain(BackEnd kind) throws Exception {
@@ -285,7 +287,8 @@ class MutexIT extends RecipeSuite {
 
     /**
      * A holder must stop before the next one is admitted, even if its connection silently drops all data while the
-     * socket still looks healthy.
+     * socket still looks healthy. In CURATOR-206, a holder still believed that it held the lock after its session had
+     * expired.
      */
     @ParameterizedTest
     @OnBackEnds
@@ -332,6 +335,10 @@ class MutexIT extends RecipeSuite {
         return seen;
     }
 
+    /**
+     * CURATOR-18, 45 and 79: the client treated a successful create as failed, and the znode stayed. ZOOKEEPER-3652:
+     * the client discarded requests because its state had changed meanwhile.
+     */
     @ParameterizedTest
     @OnBackEnds
     void acquiresAndReleasesWhileConnectionsBreak(BackEnd kind) throws Exception {
@@ -368,6 +375,10 @@ class MutexIT extends RecipeSuite {
         assertThatThrownBy(mutex::tryAcquire).isInstanceOf(ClientClosedException.class);
     }
 
+    /**
+     * In redisson/redisson#503, #562, #2224, #2543, #3580 and #6878, locks that belong to a thread broke asynchronous
+     * code.
+     */
     @ParameterizedTest
     @OnBackEnds
     void manyParticipantsOfOneClientGetTheirTurn(BackEnd kind) throws Exception {

@@ -52,7 +52,8 @@ class StalePongIT extends RecipeSuite {
     private static final int SYNC_LIMIT_TICKS = 12;
 
     /**
-     * This test starts separate ensembles, because a test cannot cut the links between the members of a {@link
+     * CURATOR-206: a holder still believed that it held the lock after its session had expired. This test starts
+     * separate ensembles, because a test cannot cut the links between the members of a {@link
      * dev.baton.testing.harness.BackEnd}.
      */
     @ParameterizedTest

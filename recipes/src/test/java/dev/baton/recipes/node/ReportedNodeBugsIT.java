@@ -77,7 +77,7 @@ class ReportedNodeBugsIT extends RecipeSuite {
         return calls;
     }
 
-    /** KAZOO-482, CURATOR-673, CURATOR-720: a call on a closed client hung. */
+    /** CURATOR-673, CURATOR-720 and python-zk/kazoo#482: a call on a closed client hung. */
     @ParameterizedTest
     @OnBackEnds
     void everyCallOnAClosedClientFailsAtOnce(BackEnd kind) {
@@ -98,7 +98,10 @@ class ReportedNodeBugsIT extends RecipeSuite {
         calls.forEach((name, call) -> await(name).atMost(LIMIT).until(call::isDone));
     }
 
-    /** CURATOR-710, KAZOO-354, KAZOO-543: watches stayed on the server after a recipe had closed. */
+    /**
+     * CURATOR-343, 710 and 729, and python-zk/kazoo#354, #524 and #543: watches and caches remained after a recipe had
+     * closed.
+     */
     @ParameterizedTest
     @OnBackEnds
     void noWatchOutlivesWhatIsClosed(BackEnd kind) throws Exception {
@@ -159,10 +162,7 @@ class ReportedNodeBugsIT extends RecipeSuite {
         }
     }
 
-    /**
-     * Curator GitHub issue 245: a new session lost the client's credentials, so the client could no longer read its
-     * znodes.
-     */
+    /** In apache/curator#245, a new session lost the client's credentials, so the client could not read its znodes. */
     @ParameterizedTest
     @OnBackEnds(slow = true)
     void identitiesAreProvedToTheNextSession(BackEnd kind) throws Exception {

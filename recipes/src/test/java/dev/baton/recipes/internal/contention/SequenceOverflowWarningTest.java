@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 class SequenceOverflowWarningTest {
     private final LocalParticipants participants = new LocalParticipants(Runnable::run);
 
+    /** In python-zk/kazoo#730, an overflow of the sequence numbers changed the order of the participants. */
     @Test
     void warnsOnceForEachPathWhenFourFifthsAreUsed() {
         assertThat(participants.warnOfOverflow("/watched/a", "_c_x-lock-1717986911"))

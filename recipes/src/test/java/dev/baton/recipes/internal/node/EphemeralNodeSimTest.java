@@ -39,7 +39,10 @@ class EphemeralNodeSimTest {
         assertThat(deleted).isGreaterThan(SEEDS / 4);
     }
 
-    /** Stopping must leave no znode behind, even if the reply to the create is late or lost. */
+    /**
+     * Stopping must leave no znode behind, even if the reply to the create is late or lost. In CURATOR-146, 164 and
+     * 181, an old or a wrong registration came back.
+     */
     @Test
     void leavesNoNodeBehindWhenStopped() {
         int late = 0;

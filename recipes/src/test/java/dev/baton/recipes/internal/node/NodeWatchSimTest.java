@@ -33,6 +33,7 @@ class NodeWatchSimTest {
                 world, client -> NodeWatch.awaitAsync(client, NodeWorld.PATH, snapshot -> !snapshot.exists(), true));
     }
 
+    /** In apache/curator#1290, an unrelated event opened a barrier. */
     @Test
     void meetsTheConditionOnlyAfterTheZnodeIsGone() {
         int events = 0;

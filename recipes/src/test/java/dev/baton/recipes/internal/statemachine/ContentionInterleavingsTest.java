@@ -59,7 +59,7 @@ class ContentionInterleavingsTest {
                 .isGreaterThan(1_000);
     }
 
-    /** CURATOR-211 and KAZOO-650: readers miscounted, or blocked writers forever. */
+    /** CURATOR-211 and python-zk/kazoo#650: readers miscounted, or blocked writers forever. */
     @Test
     void readersAndWritersWithoutFaults() {
         for (String letters : List.of("WRW", "RWR", "RRW", "WRR", "WWR", "RWRR")) {
@@ -68,6 +68,7 @@ class ContentionInterleavingsTest {
         }
     }
 
+    /** In python-zk/kazoo#430 and #650, readers and writers, or non-blocking attempts, blocked each other. */
     @Test
     @Tag("extended")
     void aReaderAndAWriterWithOneFaultOfAnyKind() {

@@ -205,7 +205,7 @@ class ContentionMachineTest {
                 .containsExactly(new CreateNode(4, SECOND_ID, null), new ListChildren(5, false));
     }
 
-    /** KAZOO-732: a caller gave up while the create was in flight, and the znode was left behind. */
+    /** In python-zk/kazoo#732, a caller gave up while the create was in flight, and the znode was left behind. */
     @Test
     void givingUpDuringTheCreationRemovesTheNodeAfterwards() {
         start();
@@ -214,6 +214,7 @@ class ContentionMachineTest {
         assertThat(tell(new Failed(3, NodeFailure.CONFLICT))).containsExactly(new Finished());
     }
 
+    /** CURATOR-18, 45 and 79: the client treated a successful create as failed, and the znode stayed. */
     @Test
     void givingUpDuringAnUnknownCreationResolvesAndRemovesIt() {
         start();
@@ -299,6 +300,7 @@ class ContentionMachineTest {
         assertThat(tell(new Listed(2, List.of(OWN)))).isEmpty();
     }
 
+    /** CURATOR-498 and 696: a latch accepted a znode of its former session, so there were two leaders. */
     @Test
     void anAdoptedNodeOfAFormerSessionDoesNotCount() {
         start();
@@ -324,13 +326,14 @@ class ContentionMachineTest {
                 .containsExactly(new HoldLost(LostReason.SESSION_LOST), new Finished());
     }
 
+    /** CURATOR-498, 620, 652, 653 and 696: a late callback made a second leader after a reconnection. */
     @Test
     void newsOfAnEarlierSessionAreIgnored() {
         hold();
         assertThat(tell(new SessionLost(0x9))).isEmpty();
     }
 
-    /** ETCD-19597 and 11456: a participant without a session continued to wait, or was admitted. */
+    /** In etcd-io/etcd#19597 and #11456, a participant without a session continued to wait, or was admitted. */
     @Test
     void aWaiterQueuesUpAgainUnderItsNewSession() {
         waitBehind(BEFORE);
@@ -344,7 +347,7 @@ class ContentionMachineTest {
         assertThat(tell(new Listed(6, List.of(OWN, SECOND_ID + "0000000009")))).contains(new WatchNode(8, OWN, false));
     }
 
-    /** KAZOO-282 and 170: a participant missed an event while it was disconnected, and waited forever. */
+    /** In python-zk/kazoo#170 and #282, a participant missed an event while it was disconnected, and waited forever. */
     @Test
     void aWaiterLooksAgainAfterAReconnection() {
         waitBehind(BEFORE);

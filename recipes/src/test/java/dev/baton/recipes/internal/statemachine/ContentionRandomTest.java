@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 class ContentionRandomTest {
     private static final int FAULTS_MAX = 25;
 
+    /** In python-zk/kazoo#170 and #282, an acquisition hung after a reconnection. */
     @Test
     void neverTwoHoldersAndAllParticipantsFinish() {
         Long only = Long.getLong("baton.seed");

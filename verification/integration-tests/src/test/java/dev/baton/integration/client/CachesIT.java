@@ -239,6 +239,10 @@ class CachesIT {
         }
     }
 
+    /**
+     * CURATOR-476, CURATOR-609 and apache/curator#1246: a cache kept deleted znodes, or reported data that it had not
+     * read.
+     */
     @Test
     void aTreeCacheEqualsTheTreeAfterCutsAtAnyTime() throws Throwable {
         Random random = new Random(7);

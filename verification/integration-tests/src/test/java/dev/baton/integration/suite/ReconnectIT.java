@@ -58,6 +58,7 @@ class ReconnectIT extends PairingSuite {
         assertThat(cut.getEphemerals(root)).containsExactly(root + "/e");
     }
 
+    /** In apache/curator#245, a new session lost the client's credentials. */
     @Test
     void identitiesAreProvedAgain() {
         cut.addAuth("digest", "user:pass");
