@@ -46,7 +46,7 @@ class ReturningMemberTest {
         ensemble.awaitServing(1, 2, 3);
     }
 
-    /** @param identified whether the returning member knows its ensemble; earlier versions did not store that */
+    /** @param identified whether the returning member knows its ensemble; Apache ZooKeeper does not store that */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theRunningQuorumGoesOnAndTheReturningMemberKeepsItsData(boolean identified) throws IOException {

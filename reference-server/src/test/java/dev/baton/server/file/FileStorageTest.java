@@ -265,7 +265,7 @@ class FileStorageTest {
         assertThat(recorder.persisted).containsExactly(1L);
     }
 
-    /** Regression test: the writer continued with the next part after an error, so the snapshot lacked some znodes. */
+    /** If the writer continued with the next part after an error, the snapshot would lack some znodes. */
     @Test
     void aSnapshotOfWhichAPartMetAnErrorIsNeverPublished() throws IOException {
         FaultyDisk disk = new FaultyDisk();
@@ -505,8 +505,8 @@ class FileStorageTest {
     }
 
     /**
-     * When the zxid counter overflows into the next epoch, it may continue with 1 or with 0. Earlier versions of this
-     * server used 0, so both must be accepted.
+     * When the zxid counter overflows into the next epoch, a stored log may continue with 1 or with 0. Recovery must
+     * accept both.
      */
     @ParameterizedTest
     @ValueSource(longs = {0x1_0000_0001L, 0x1_0000_0000L})

@@ -176,7 +176,7 @@ class LargeHistoryTest {
         assertThat(catchUp(150)).contains("by=" + by);
     }
 
-    /** An earlier version could log an oversized transaction, which its followers then rejected forever. */
+    /** A log can contain an oversized transaction. Followers that rejected it could never catch up. */
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"DIFF", "SNAP"})
     void anEnsembleWithAnOversizedTransactionRecovers(String by) throws IOException {

@@ -10,7 +10,7 @@ class SyncTimesTest {
 
     private final SyncTimes times = new SyncTimes(0);
 
-    /** Regression: a disk that became slow after a million syncs never changed the percentiles. */
+    /** A long history of fast syncs must not hide that the disk has become slow. */
     @Test
     void thePercentilesShowADiskThatHasBecomeSlow() {
         for (int i = 0; i < 100_000; i++) {

@@ -346,7 +346,7 @@ class ClientAcceptorTest {
         }
     }
 
-    /** An earlier version closed the connection after one second, although replies were still in transit. */
+    /** Closing the connection after a short, fixed delay would drop the replies that are still in transit. */
     @Test
     void aSlowReaderGetsAllItsRepliesBeforeItsConnectionIsClosed() throws Exception {
         start();

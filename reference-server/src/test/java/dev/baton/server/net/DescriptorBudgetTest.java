@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that connections leave file descriptors for the server. In an earlier version, idle connections took the
- * descriptor of the next log file.
+ * Checks that connections leave file descriptors for the server. Otherwise idle connections could take the descriptor
+ * of the next log file.
  */
 class DescriptorBudgetTest {
     private static final int RESERVED = DescriptorBudget.RESERVED_FROM_CLIENTS;

@@ -122,8 +122,8 @@ class ReaperTest {
     }
 
     /**
-     * Regression: the reaper once skipped a scan if it was still deleting the last znodes found by the previous scan,
-     * and so was idle for every other interval.
+     * The reaper must not skip a scan while it is still deleting the last znodes of the previous one, or it would be
+     * idle for every other interval.
      */
     @Test
     void manyGoAtTheConfiguredRate() {

@@ -97,7 +97,7 @@ class TreeSnapshotterTest {
         }
     }
 
-    /** Regression: 450 znodes of 900 kB once made a slice of 400 MB. */
+    /** If only the number of znodes limited a slice, large znodes would make it hundreds of megabytes long. */
     @Test
     void aSliceOfLargeZnodesIsCutByBytes() {
         DataTree tree = new DataTree();

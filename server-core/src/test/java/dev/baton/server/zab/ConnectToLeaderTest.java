@@ -39,8 +39,7 @@ class ConnectToLeaderTest {
     }
 
     /**
-     * Regression: the follower used to give up after half a second, leaving the ensemble without a leader for the whole
-     * initLimit.
+     * A follower that gave up early would leave the elected member waiting for it, and the ensemble without a leader.
      */
     @Test
     void triesAgainWhileTheLeaderIsReachable() {
@@ -92,8 +91,8 @@ class ConnectToLeaderTest {
     }
 
     /**
-     * Regression: the elected member waited only briefly for its learners, and then started another election. It
-     * accepts connections during an election, so the follower waited for it until initLimit.
+     * An elected member can give up on its learners and start another election. It still accepts connections then, so a
+     * follower that ignored its vote would wait for it until the timeout.
      */
     @Test
     void looksForAnotherLeaderAtOnceIfTheMemberBeginsAnotherElection() {

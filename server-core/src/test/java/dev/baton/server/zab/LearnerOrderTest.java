@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the order of a learner's steps. Each test is named after the data loss bug that made its rule necessary. */
+/** Tests the order of a learner's steps. A prefix such as zk335 names the ZOOKEEPER ticket that a test rules out. */
 class LearnerOrderTest {
     private static final long E1 = Zxid.start(1);
     private static final long E2 = Zxid.start(2);

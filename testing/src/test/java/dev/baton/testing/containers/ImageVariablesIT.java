@@ -19,7 +19,7 @@ class ImageVariablesIT {
     private static final String CONFIG = "dataDir=/data\ndataLogDir=/datalog\nclientPort=2181\n"
             + "standaloneEnabled=false\n4lw.commands.whitelist=*\nserver.2=localhost:2888:3888\n";
 
-    /** Regression: with a mounted configuration, the server ignored the variable with its id and failed to start. */
+    /** A mounted configuration has no server ID, so the server cannot start unless it takes that from its variable. */
     @Test
     void aMountedConfigurationStillGetsTheIdAndTheOptionsOfTheJvm() throws IOException, InterruptedException {
         try (GenericContainer<?> server = new GenericContainer<>(TestImages.baton())

@@ -74,8 +74,8 @@ class ElectionConnectionsTest extends PeerSuite {
     }
 
     /**
-     * If the other members do not list a member, they close each of its connections right away. In an earlier version,
-     * the unlisted member then retried without backing off.
+     * If the other members do not list a member, they close each of its connections right away. The unlisted member
+     * must back off, although each attempt connects.
      */
     @Test
     void aMemberThatOthersDoNotListCallsThemLessAndLessOften() throws IOException {

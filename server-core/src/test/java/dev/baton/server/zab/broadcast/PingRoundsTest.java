@@ -32,10 +32,7 @@ class PingRoundsTest {
         assertThat(rounds.takeConfirmed()).containsExactly(new PingRounds.Confirmed<>("now", 7));
     }
 
-    /**
-     * Regression found by the simulator: after its only serving learner was replaced, a leader never confirmed another
-     * sync.
-     */
+    /** A leader must keep confirming syncs after its only serving learner has been replaced. */
     @Test
     void aRoundBegunWithoutAQuorumIsConfirmedByWhoComesLater() {
         rounds.onLearner(2);

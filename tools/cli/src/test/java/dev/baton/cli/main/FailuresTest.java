@@ -9,9 +9,7 @@ import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 
 class FailuresTest {
-    /**
-     * Regression: with slow disks, 'baton member replace' reported a failure although the new member had been added.
-     */
+    /** With slow disks, 'baton member replace' can time out although the new member has been added. */
     @Test
     void aChangeWithoutReplyMayHaveHappened() {
         assertThat(messageOfLate("reconfig", Applied.UNKNOWN))

@@ -73,7 +73,7 @@ class IdleConnectionsIT {
         assertThat(logFiles(server)).as("log files").isGreaterThan(logFiles);
     }
 
-    /** Regression: the server once had no file descriptor left for its next log file, and stopped. */
+    /** The server would stop if it had no file descriptor left for its next log file. */
     @Test
     void silentConnectionsLeaveDescriptorsForTheLogAndMakeRoomForClients() {
         try (ServerUnderTest server = ServerProduct.BATON.server(settings()).startWithDescriptors(DESCRIPTORS);

@@ -22,7 +22,7 @@ class OutOfMemoryIT {
     private static final int HEAP_MEGABYTES = 40;
     private static final int DATA_BYTES = 20_000;
 
-    /** Regression: the process used to keep its port open, answer no requests and ignore SIGTERM. */
+    /** A process that stayed alive would keep its port open, answer no requests and ignore SIGTERM. */
     @Test
     void theProcessEndsByItselfAndSaysWhy() {
         // With the default limit, the server would refuse the writes before its heap is full.

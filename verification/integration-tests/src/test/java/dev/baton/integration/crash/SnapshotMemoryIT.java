@@ -30,7 +30,7 @@ class SnapshotMemoryIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** Regression: the server used to copy hundreds of large znodes into one array, and ran out of memory. */
+    /** A server that copied hundreds of large znodes into one array would run out of memory. */
     @Test
     void aSnapshotOfLargeZnodesNeedsLittleMemory() {
         ServerSettings settings = ServerSettings.forSuites()

@@ -26,8 +26,8 @@ public final class KeyStores {
     private static final Map<String, byte[]> MADE = new ConcurrentHashMap<>();
 
     /**
-     * JDK options for new key stores. By default, each password is hashed 10,000 times, which took more than half the
-     * run time of the TLS suites.
+     * JDK options for new key stores. By default, each password is hashed 10,000 times, which would take more than half
+     * the run time of the TLS suites.
      */
     private static final List<String> HASHES = List.of(
             "keystore.pkcs12.certPbeIterationCount",
