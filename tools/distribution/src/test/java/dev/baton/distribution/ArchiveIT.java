@@ -472,7 +472,7 @@ class ArchiveIT {
                 "sh",
                 "-c",
                 "mkdir -p opt baton-NEW/bin && echo new >baton-NEW/bin/baton && tar czf baton-NEW.tar.gz baton-NEW");
-        unpackAsIn("run-three-servers.md");
+        unpackAsIn("run-the-server.md");
         assertThat(dir.resolve("opt/baton/bin/baton")).isExecutable();
         unpackAsIn("upgrade-the-server.md");
         assertThat(dir.resolve("opt/baton/bin/baton")).hasContent("new");

@@ -29,13 +29,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the commands of {@code docs/how-to/grow-from-one-server-to-three.md}. Directories and ports replace the
- * machines. The three servers start in a random order.
+ * Runs the commands of "Grow from one server to three" in {@code docs/how-to/run-the-server.md}. Directories and ports
+ * replace the machines. The three servers start in a random order.
  */
 @Timeout(180)
 @Tag("extended")
 class GrowFromOneToThreeIT {
-    private static final Path PAGE = Path.of("..", "..", "docs", "how-to", "grow-from-one-server-to-three.md");
+    private static final Path PAGE = Path.of("..", "..", "docs", "how-to", "run-the-server.md");
+    private static final Pattern SECTION = Pattern.compile("(?ms)^## Grow from one server to three$.*?(?=^## |\\z)");
     private static final Pattern COMMANDS = Pattern.compile("```sh\\n(.*?)```", Pattern.DOTALL);
     private static final int STOP = 0;
     private static final int CONFIGURE = 1;
@@ -57,7 +58,9 @@ class GrowFromOneToThreeIT {
     @BeforeEach
     void readPage() throws IOException {
         List<String> found = new ArrayList<>();
-        Matcher commands = COMMANDS.matcher(Files.readString(PAGE));
+        Matcher section = SECTION.matcher(Files.readString(PAGE));
+        assertThat(section.find()).as("the section in %s", PAGE).isTrue();
+        Matcher commands = COMMANDS.matcher(section.group());
         while (commands.find()) {
             found.add(commands.group(1));
         }
@@ -111,7 +114,7 @@ class GrowFromOneToThreeIT {
     private String logs() throws IOException {
         StringBuilder logs = new StringBuilder();
         for (int machine = 1; machine <= 3; machine++) {
-            logs.append("\n---- zoo").append(machine).append('\n');
+            logs.append("\n---- zk").append(machine).append('\n');
             logs.append(Files.readString(data(machine).resolve("server.log")));
         }
         return logs.toString();
@@ -152,7 +155,7 @@ class GrowFromOneToThreeIT {
                 .replace("2181", String.valueOf(clientPorts[machine]))
                 .replace("java -jar baton-server.jar", ServerProduct.BATON.commandLine());
         for (int id = 1; id <= 3; id++) {
-            here = here.replace("zoo" + id + ":2888:3888", addresses[id]);
+            here = here.replace("zk" + id + ":2888:3888", addresses[id]);
         }
         ProcessBuilder builder = new ProcessBuilder("bash", "-c", here).redirectErrorStream(true);
         builder.environment().put("N", String.valueOf(machine));
