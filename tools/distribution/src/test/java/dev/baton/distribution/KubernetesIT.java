@@ -117,8 +117,7 @@ class KubernetesIT {
 
     @BeforeEach
     void createNamespace() throws IOException {
-        for (String section :
-                Files.readString(RunbookPage.DIRECTORY.resolve("kubernetes.md")).split("(?m)^#+ ")) {
+        for (String section : RunbookPage.text("kubernetes").split("(?m)^#+ ")) {
             List<String> commands = Pattern.compile("(?ms)^```sh\n(.*?)^```")
                     .matcher(section)
                     .results()
@@ -318,15 +317,11 @@ class KubernetesIT {
 
     private static List<String> commandsOfOtherPages() throws IOException {
         List<String> commands = new ArrayList<>();
-        try (Stream<Path> pages = Files.list(RunbookPage.DIRECTORY)) {
-            for (Path page : pages.filter(file -> !file.endsWith("kubernetes.md"))
-                    .sorted()
-                    .toList()) {
-                Pattern.compile("(?m)^((?:baton|du|curl) .+)$|`(baton [^`\n]+)`")
-                        .matcher(Files.readString(page))
-                        .results()
-                        .forEach(found -> commands.add(found.group(found.group(1) == null ? 2 : 1)));
-            }
+        for (String page : RunbookPage.names()) {
+            Pattern.compile("(?m)^((?:baton|du|curl) .+)$|`(baton [^`\n]+)`")
+                    .matcher(RunbookPage.text(page))
+                    .results()
+                    .forEach(found -> commands.add(found.group(found.group(1) == null ? 2 : 1)));
         }
         assertThat(commands).hasSizeGreaterThan(30);
         return commands.stream().distinct().toList();

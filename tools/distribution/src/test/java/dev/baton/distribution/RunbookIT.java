@@ -174,14 +174,9 @@ class RunbookIT {
     }
 
     static List<String> pages() throws IOException {
-        try (Stream<Path> files = Files.list(RunbookPage.DIRECTORY)) {
-            return files.map(file -> file.getFileName().toString().replace(".md", ""))
-                    // Skip the Kubernetes page, which KubernetesIT runs.
-                    .filter(name -> !name.equals("kubernetes"))
-                    .filter(name -> Boolean.getBoolean("baton.full") || !LONG.contains(name))
-                    .sorted()
-                    .toList();
-        }
+        return RunbookPage.names().stream()
+                .filter(name -> Boolean.getBoolean("baton.full") || !LONG.contains(name))
+                .toList();
     }
 
     @ParameterizedTest

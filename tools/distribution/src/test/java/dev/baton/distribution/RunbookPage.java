@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -21,7 +22,13 @@ import java.util.stream.Stream;
  * sentence or table. The test fails if it skips any of them.
  */
 final class RunbookPage implements AutoCloseable {
-    static final Path DIRECTORY = Path.of("../../docs/runbook");
+    private static final Path DIRECTORY = Path.of("../../docs/runbook");
+
+    /** The page about restoring is a section of the guide to backups. */
+    private static final String RESTORE = "restore";
+
+    private static final Path BACKUP_GUIDE = Path.of("../../docs/how-to/back-up-and-restore.md");
+    private static final Pattern RESTORE_SECTION = Pattern.compile("(?ms)^## Restore$.*?(?=^## |\\z)");
 
     /** The delay before a command is repeated. Each CLI run takes half a second of CPU time. */
     static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -52,9 +59,28 @@ final class RunbookPage implements AutoCloseable {
                 start.commands.clear();
             }
         }
-        CODE.matcher(Files.readString(DIRECTORY.resolve(name + ".md")))
-                .results()
-                .forEach(this::add);
+        CODE.matcher(text(name)).results().forEach(this::add);
+    }
+
+    /** Returns the sorted names of all pages except the one about Kubernetes, which has no commands for machines. */
+    static List<String> names() throws IOException {
+        try (Stream<Path> files = Files.list(DIRECTORY)) {
+            Stream<String> names = files.map(file -> file.getFileName().toString().replace(".md", ""));
+            return Stream.concat(names, Stream.of(RESTORE))
+                    .filter(name -> !name.equals("kubernetes"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** Returns the Markdown of a page. */
+    static String text(String name) throws IOException {
+        if (!name.equals(RESTORE)) {
+            return Files.readString(DIRECTORY.resolve(name + ".md"));
+        }
+        Matcher section = RESTORE_SECTION.matcher(Files.readString(BACKUP_GUIDE));
+        assertThat(section.find()).as("the section Restore in %s", BACKUP_GUIDE).isTrue();
+        return section.group();
     }
 
     private void add(MatchResult code) {
