@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Examples for the configuration page, which shows the code between the tags. */
-@SuppressWarnings({"UnusedVariable", "CheckReturnValue"}) // the examples assign return values only to show them
+@SuppressWarnings("UnusedVariable") // the examples assign return values only to show them
 final class ConfigExamples {
     private final BatonClient client;
 
@@ -23,14 +23,14 @@ final class ConfigExamples {
         this.client = client;
     }
 
-    void config() {
+    ConfigView config() {
         // tag::config[]
         ConfigStore store = ConfigStore.on(client, "/config/shop");
         ConfigView view = store.view();
         view.addListener(version -> System.out.println(version.values())); // now, and after each change
         store.publish(ConfigUpdate.of(Map.of("tax", "19", "shipping", "4.90"), "ann", "new year"));
         // end::config[]
-        view.close();
+        return view;
     }
 
     void configHistory() {
@@ -45,9 +45,9 @@ final class ConfigExamples {
         // end::configHistory[]
     }
 
-    private record Shop(int tax, List<String> countries) {}
+    record Shop(int tax, List<String> countries) {}
 
-    void typedConfig(DataCodec<Shop> shopCodec) {
+    ConfigStore typedConfig(DataCodec<Shop> shopCodec) {
         // tag::typedConfig[]
         ConfigType<Shop> type = ConfigType.of(shopCodec); // for example JacksonCodec.of(mapper, Shop.class)
         ConfigStore store = ConfigStore.on(client, "/config/shop").withValidator(type::validate);
@@ -55,10 +55,10 @@ final class ConfigExamples {
         TypedConfigView<Shop> view = store.view(type);
         view.addListener(shop -> System.out.println(shop.tax()), failure -> System.out.println(failure.cause()));
         // end::typedConfig[]
-        view.close();
+        return store;
     }
 
-    void subscribe() throws InterruptedException {
+    Acknowledgments subscribe() throws InterruptedException {
         ConfigStore store = ConfigStore.on(client, "/config/shop");
         // tag::subscribe[]
         ConfigSubscriber subscriber = store.subscribe("pod-7", version -> apply(version.values())); // on each instance
@@ -67,10 +67,10 @@ final class ConfigExamples {
         Acknowledgments answers = store.awaitApplied(next.number(), 1.0, Duration.ofSeconds(10)); // 1.0: all instances
         answers.failed().forEach(one -> System.out.println(one.instanceId() + ": " + one.message()));
         // end::subscribe[]
-        subscriber.close();
+        return answers;
     }
 
     private static void apply(Map<String, String> values) {
-        System.out.println(values);
+        System.out.println("applied " + values);
     }
 }

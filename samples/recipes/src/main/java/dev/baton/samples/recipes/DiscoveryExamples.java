@@ -15,35 +15,35 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** Examples for the service discovery page, which shows the code between the tags. */
-@SuppressWarnings({"UnusedVariable", "CheckReturnValue"}) // the examples assign return values only to show them
+@SuppressWarnings("UnusedVariable") // the examples assign return values only to show them
 final class DiscoveryExamples {
     private final BatonClient client;
     private final ServiceDiscovery discovery;
-    private final FencedStore store = new FencedStore();
+    private final FencedStore store;
 
-    DiscoveryExamples(BatonClient client) {
+    DiscoveryExamples(BatonClient client, FencedStore store) {
         this.client = client;
+        this.store = store;
         this.discovery = ServiceDiscovery.on(client, "/services");
     }
 
-    void discovery() {
+    String discovery() {
         // tag::discovery[]
         ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");
         ServiceRegistration mine = discovery.register(ServiceInstance.of("orders", "orders-1", "10.0.0.7", 8080));
         LoadBalancer balancer = discovery.loadBalancer("payments", LoadBalancingPolicy.powerOfTwoChoices());
         String reply = balancer.call(instance -> post(instance.uri(), "order 17"));
         // end::discovery[]
-        balancer.close();
-        mine.close();
+        return reply;
     }
 
-    void health() {
+    ServiceRegistration health() {
         // tag::health[]
         ServiceRegistration mine = discovery.register(
                 ServiceInstance.of("orders", "orders-1", "10.0.0.7", 8080),
                 HealthCheck.polling(store::isReachable, Duration.ofSeconds(1)));
         // end::health[]
-        mine.close();
+        return mine;
     }
 
     void drain(ServiceRegistration mine) throws InterruptedException {
@@ -59,12 +59,12 @@ final class DiscoveryExamples {
         // end::permanent[]
     }
 
-    void viewOptions(Path file) {
+    LoadBalancer viewOptions(Path file) {
         // tag::viewOptions[]
         ServiceView payments = discovery.view("payments", ServiceViewOptions.DEFAULT.withLastKnownFile(file));
         LoadBalancer balancer = payments.loadBalancer(LoadBalancingPolicy.roundRobin());
         // end::viewOptions[]
-        payments.close();
+        return balancer;
     }
 
     private static String post(URI uri, String order) {

@@ -28,11 +28,17 @@ final class FencedStore {
     }
     // end::fencedStore[]
 
+    private volatile boolean reachable = true;
+
     synchronized List<String> read() {
         return List.copyOf(entries);
     }
 
     boolean isReachable() {
-        return true;
+        return reachable;
+    }
+
+    void becomeUnreachable() {
+        reachable = false;
     }
 }

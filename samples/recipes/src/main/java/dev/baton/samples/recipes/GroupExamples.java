@@ -15,6 +15,7 @@ import dev.baton.recipes.scheduler.DistributedScheduler;
 import dev.baton.recipes.scheduler.JobControl;
 import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.JobSpec;
+import dev.baton.recipes.scheduler.JobTask;
 import dev.baton.recipes.scheduler.ScheduledJob;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -23,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Examples for the pages on groups, partitions and scheduled jobs, which show the code between the tags. */
-@SuppressWarnings({"UnusedVariable", "CheckReturnValue"}) // the examples assign return values only to show them
 final class GroupExamples {
     private final BatonClient client;
 
@@ -31,28 +31,25 @@ final class GroupExamples {
         this.client = client;
     }
 
-    void group() throws InterruptedException {
+    GroupMembership group() {
         // tag::group[]
         ProcessGroup workers = ProcessGroup.on(client, "/groups/workers");
         GroupMembership mine = workers.join("worker-1", "10.0.0.7".getBytes(UTF_8));
         GroupView view = workers.view();
         view.addListener(members -> System.out.println(members.ids())); // the current members first, then each change
         // end::group[]
-        mine.awaitJoined(Duration.ofSeconds(10));
-        view.close();
-        mine.close();
+        return mine;
     }
 
-    void groupViews(ProcessGroup workers) throws InterruptedException {
+    GroupView groupViews(ProcessGroup workers) {
         // tag::groupViews[]
         GroupViewOptions options = GroupViewOptions.DEFAULT.withoutData().withQuietPeriod(Duration.ofSeconds(2));
         GroupView view = workers.view(options);
         // end::groupViews[]
-        view.awaitReady(Duration.ofSeconds(10));
-        view.close();
+        return view;
     }
 
-    void partitioner() {
+    PartitionAssigner partitioner() {
         // tag::partitioner[]
         PartitionListener worker = new PartitionListener() {
             @Override
@@ -69,25 +66,30 @@ final class GroupExamples {
         PartitionAssigner assigner = PartitionAssigner.join(
                 client, "/partitions/orders", partitions, PartitionAssignerOptions.of("worker-1"), worker);
         // end::partitioner[]
-        assigner.close();
+        return assigner;
     }
 
-    void scheduler() {
+    ScheduledJob scheduler() {
         // tag::scheduler[]
         DistributedScheduler scheduler = DistributedScheduler.on(client, "/jobs", "pod-7");
         JobSpec nightly = JobSpec.of("nightly-report", "0 3 * * *", ZoneId.of("Europe/Berlin"));
         ScheduledJob job = scheduler.schedule(nightly, run -> System.out.println("report for " + run.due()));
         // end::scheduler[]
+        return job;
+    }
+
+    ScheduledJob attempts(DistributedScheduler scheduler, JobTask sendBills) {
         // tag::attempts[]
         JobSpec billing = JobSpec.of("billing", "0 4 * * *", ZoneId.of("Europe/Berlin"))
                 .withMaxAttempts(5)
                 .withBackoff(Duration.ofSeconds(30), Duration.ofMinutes(10))
                 .withTimeout(Duration.ofHours(1));
-        ScheduledJob retried = scheduler.schedule(billing, run -> System.out.println("attempt " + run.attempt()));
+        ScheduledJob job = scheduler.schedule(billing, sendBills);
         // end::attempts[]
-        retried.close();
-        // A pause creates the job's state, even if the scheduler has not written it yet.
-        job.pause();
+        return job;
+    }
+
+    void operate() {
         // tag::operate[]
         JobControl report = JobInspector.on(client).job("/jobs/nightly-report"); // a ScheduledJob is one too
         report.runNow();
@@ -95,17 +97,20 @@ final class GroupExamples {
         report.pause();
         report.resume();
         // end::operate[]
+    }
+
+    void shutDown(ScheduledJob job) {
         // tag::shutdown[]
         job.close(Duration.ofSeconds(30)); // before you close the client
         // end::shutdown[]
     }
 
-    private static void start(String what, long fencingToken) {
-        System.out.println(what + " with " + fencingToken);
+    private static void start(String partition, long fencingToken) {
+        System.out.println("started " + partition + " with token " + fencingToken);
     }
 
-    private static CompletionStage<Void> stop(String what) {
-        System.out.println(what);
+    private static CompletionStage<Void> stop(String partition) {
+        System.out.println("stopped " + partition);
         return CompletableFuture.completedFuture(null);
     }
 }

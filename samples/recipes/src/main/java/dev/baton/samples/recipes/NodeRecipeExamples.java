@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
+import dev.baton.client.cache.TreeCache;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.recipes.atomic.DistributedCounter;
 import dev.baton.recipes.atomic.IdAllocator;
@@ -20,9 +21,9 @@ import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.recipes.queue.WorkQueueOptions;
 import java.time.Duration;
+import java.util.function.UnaryOperator;
 
-/** Examples for the pages in {@code docs/recipes} on recipes that store data in znodes. */
-@SuppressWarnings("UnusedVariable") // the examples assign return values only to show them
+/** Examples for the client guide, and for the pages in {@code docs/recipes} on recipes that store data in znodes. */
 final class NodeRecipeExamples {
     private final BatonClient client;
 
@@ -30,80 +31,107 @@ final class NodeRecipeExamples {
         this.client = client;
     }
 
-    void counter() {
+    TreeCache cache() throws InterruptedException {
+        // tag::cache[]
+        TreeCache settings = TreeCache.on(client, "/settings").start();
+        settings.addListener(change -> System.out.println("changed: " + change.path()));
+        if (settings.awaitReady(Duration.ofSeconds(10))) { // until then, the cache is empty
+            System.out.println(settings.children("/settings"));
+        }
+        // end::cache[]
+        return settings;
+    }
+
+    long counter() {
         // tag::counter[]
         DistributedCounter orders = DistributedCounter.on(client, "/counters/orders");
         long number = orders.addAndGet(1);
         // end::counter[]
+        return number;
     }
 
-    void nodeValue() {
+    ListenerRegistration nodeValue() {
         // tag::nodeValue[]
         NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.utf8());
-        ListenerRegistration changes = banner.addListener(text -> show(text.orElse("")));
+        ListenerRegistration changes = banner.addListener(text -> System.out.println(text.orElse("")));
         banner.set("closed today");
         banner.updateAndGet(text -> text.orElse("") + "!");
         // end::nodeValue[]
-        changes.close();
+        return changes;
     }
 
-    void compareAndSet() {
+    boolean compareAndSet(UnaryOperator<String> editor) {
         // tag::compareAndSet[]
         NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.utf8());
         NodeValue.Versioned<String> read = banner.getVersioned();
-        String edited = edit(read.value().orElse("")); // a person edits the text
+        String edited = editor.apply(read.value().orElse("")); // a person edits the text
         boolean saved = banner.compareAndSet(read, edited); // false if another client has changed it since
         // end::compareAndSet[]
+        return saved;
     }
 
-    void ids() {
+    long ids() {
         // tag::ids[]
         IdAllocator ids = IdAllocator.on(client, "/ids/invoices");
         long id = ids.next();
         // end::ids[]
+        return id;
     }
 
-    void barrier() throws InterruptedException {
+    void barrier(Runnable migration) {
         // tag::barrier[]
         DistributedBarrier maintenance = DistributedBarrier.on(client, "/barriers/maintenance");
         maintenance.setBarrier();
-        boolean open = maintenance.await(Duration.ofMinutes(10)); // in other clients
+        migration.run();
         maintenance.removeBarrier();
         // end::barrier[]
+    }
+
+    boolean awaitBarrier() throws InterruptedException {
+        // tag::awaitBarrier[]
+        boolean open = DistributedBarrier.on(client, "/barriers/maintenance").await(Duration.ofMinutes(10));
+        // end::awaitBarrier[]
+        return open;
     }
 
     void doubleBarrier() throws InterruptedException {
         // tag::doubleBarrier[]
         DistributedDoubleBarrier race = DistributedDoubleBarrier.on(client, "/barriers/race", 4);
         try (DoubleBarrierEntry entry = race.enter(Duration.ofMinutes(1))) {
-            work(true);
+            System.out.println("all four have entered");
             entry.leave(Duration.ofMinutes(5));
         }
         // end::doubleBarrier[]
     }
 
-    void latch() throws InterruptedException {
+    boolean latch() throws InterruptedException {
         // tag::latch[]
         DistributedCountDownLatch loaded = DistributedCountDownLatch.on(client, "/latches/loaded", 3);
         loaded.countDown(); // each of three instances runs these lines
         boolean open = loaded.await(Duration.ofMinutes(1));
         // end::latch[]
+        return open;
     }
 
-    void simpleQueue() throws InterruptedException {
+    String simpleQueue() throws InterruptedException {
         // tag::simpleQueue[]
         SimpleQueue<String> queue = SimpleQueue.on(client, "/queues/greetings", DataCodec.utf8());
         queue.put("hello");
         String item = queue.take(Duration.ofSeconds(10));
         // end::simpleQueue[]
+        return item;
     }
 
-    void consumer() {
+    WorkQueueConsumer consumer() {
         // tag::consumer[]
         WorkQueue<String> mails = WorkQueue.on(client, "/queues/mails", DataCodec.utf8());
         mails.put("welcome");
         WorkQueueConsumer consumer = mails.consume(4, item -> send(item.value())); // four at a time
         // end::consumer[]
+        return consumer;
+    }
+
+    void shutDown(WorkQueueConsumer consumer) {
         // tag::consumerClose[]
         consumer.close(Duration.ofSeconds(20)); // on shutdown; waits for running handlers
         // end::consumerClose[]
@@ -115,7 +143,7 @@ final class NodeRecipeExamples {
         WorkQueue<String> jobs = WorkQueue.on(client, "/queues/jobs", DataCodec.utf8(), urgentFirst);
         jobs.put("urgent: restart");
         try (WorkItem<String> job = jobs.take(Duration.ofSeconds(10))) {
-            work(job.value().startsWith("urgent"));
+            send(job.value());
             job.ack(); // without it, close() releases the item
         }
         // end::workQueue[]
@@ -151,35 +179,25 @@ final class NodeRecipeExamples {
         if (mail.isEmpty()) {
             throw new IllegalStateException("cannot be sent");
         }
+        System.out.println("sent " + mail);
     }
 
-    void persistentNode() throws InterruptedException {
+    PersistentNode persistentNode() throws InterruptedException {
         // tag::persistentNode[]
         PersistentNode address = PersistentNode.on(client, "/gateways/eu-1", "10.0.0.7".getBytes(UTF_8))
                 .start();
         address.awaitCreated(Duration.ofSeconds(10));
         address.setData("10.0.0.8".getBytes(UTF_8));
-        address.close();
         // end::persistentNode[]
+        return address;
     }
 
-    void persistentTtlNode() {
+    PersistentNode persistentTtlNode() {
         // tag::persistentTtlNode[]
         PersistentNode owner = PersistentNode.withTtl(
                         client, "/shards/7/owner", "10.0.0.7".getBytes(UTF_8), Duration.ofMinutes(2))
                 .start();
         // end::persistentTtlNode[]
-    }
-
-    private static void show(String text) {
-        System.out.println(text);
-    }
-
-    private static String edit(String text) {
-        return text + " until noon";
-    }
-
-    private static void work(boolean begin) {
-        System.out.println(begin);
+        return owner;
     }
 }

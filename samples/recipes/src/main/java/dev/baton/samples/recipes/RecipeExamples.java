@@ -23,14 +23,16 @@ import dev.baton.recipes.lock.Mutex;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 
 /** Examples for the pages in {@code docs/recipes}, which show the code between the tags. */
 final class RecipeExamples {
     private final BatonClient client;
-    private final FencedStore store = new FencedStore();
+    private final FencedStore store;
 
-    RecipeExamples(BatonClient client) {
+    RecipeExamples(BatonClient client, FencedStore store) {
         this.client = client;
+        this.store = store;
     }
 
     void mutex() throws InterruptedException {
@@ -54,7 +56,7 @@ final class RecipeExamples {
         // end::tryLock[]
     }
 
-    void guardedWork() throws InterruptedException {
+    int guardedWork() throws InterruptedException {
         Mutex mutex = Mutex.on(client, "/locks/ledger");
         // tag::withLock[]
         int written = mutex.withLock(Duration.ofSeconds(10), lock -> {
@@ -65,7 +67,7 @@ final class RecipeExamples {
             return count;
         });
         // end::withLock[]
-        System.out.println(written);
+        return written;
     }
 
     void guardedTransaction(LockHandle lock) {
@@ -107,13 +109,14 @@ final class RecipeExamples {
         // end::reentrant[]
     }
 
-    void cohort() throws InterruptedException {
+    CohortLock cohort() throws InterruptedException {
         // tag::cohort[]
         CohortLock hot = CohortLock.of(Mutex.on(client, "/locks/ledger"), 64);
         try (LockHandle lock = hot.acquire(Duration.ofSeconds(10))) {
             store.write(lock.fencingToken(), "an entry");
         }
         // end::cohort[]
+        return hot;
     }
 
     void readWrite() throws InterruptedException {
@@ -122,7 +125,7 @@ final class RecipeExamples {
         LockHandle writer = lock.writeLock().acquire(Duration.ofSeconds(10));
         store.write(writer.fencingToken(), "a new catalog");
         try (LockHandle reader = lock.downgrade(writer)) {
-            store.read(); // the new catalog: no other writer can hold the lock in between
+            System.out.println(store.read()); // no other writer can hold the lock in between
         }
         // end::readWrite[]
     }
@@ -160,13 +163,13 @@ final class RecipeExamples {
         // tag::semaphore[]
         DistributedSemaphore reports = DistributedSemaphore.on(client, "/limits/reports", "/limits/reports-max", 3);
         try (LockHandle permits = reports.acquire(Duration.ofSeconds(10))) {
-            store.read();
+            System.out.println("creating a report");
         }
         reports.setMaxPermits(5); // for all clients
         // end::semaphore[]
     }
 
-    void latch() {
+    LeaderLatch latch() {
         // tag::latch[]
         LeaderLatch latch = LeaderLatch.on(client, "/leaders/billing");
         latch.addListener(
@@ -174,17 +177,19 @@ final class RecipeExamples {
                 reason -> System.out.println("no longer the leader: " + reason));
         latch.start();
         // end::latch[]
+        return latch;
     }
 
-    void leaderTask() {
+    LeaderLatch leaderTask(BlockingQueue<String> invoices) {
         // tag::leaderTask[]
         LeaderLatch latch = LeaderLatch.on(client, "/leaders/billing");
         latch.runWhileLeader(leadership -> {
             while (leadership.isHeld()) {
-                store.write(leadership.fencingToken(), "an invoice");
+                store.write(leadership.fencingToken(), invoices.take());
             }
         });
         // end::leaderTask[]
+        return latch;
     }
 
     LeaderLatch leaderOptions(LeaderTask task) {

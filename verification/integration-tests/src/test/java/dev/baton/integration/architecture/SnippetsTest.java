@@ -31,8 +31,7 @@ class SnippetsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                RECIPE_EXAMPLES + " | docs/recipes/*.md",
-                "**/TenTasks.java | docs/how-to/ten-tasks.md",
+                RECIPE_EXAMPLES + " | docs/{recipes/*,client}.md",
                 "**/curator/With{Baton,Curator}.java | docs/how-to/migrate-from-curator.md",
                 "**/JdbcFenceTest.java | docs/how-to/fence-a-database.md",
                 "**/OutboxSuite.java | docs/how-to/use-an-outbox.md",
@@ -63,10 +62,11 @@ class SnippetsTest {
             if (name.equals("README.md")) {
                 continue;
             }
-            assertThat(index).contains("](" + name + ")");
+            assertThat(index).contains("](" + name);
             // This page is not about one recipe.
             if (!name.equals("is-my-lock-safe.md")) {
-                assertThat(file).content().as(name).contains("\n## Guarantee\n");
+                // A page with several recipes states a guarantee in the section of each.
+                assertThat(file).content().as(name).containsAnyOf("\n## Guarantee\n", "\n**Guarantee:** ");
                 assertThat(blocksWithoutImports("docs/recipes/" + name))
                         .as(name)
                         .containsAnyElementsOf(examples);

@@ -1,5 +1,0 @@
-/** The examples for the page on ten common tasks. */
-@NullMarked
-package dev.baton.samples.recipes.tasks;
-
-import org.jspecify.annotations.NullMarked;
