@@ -59,12 +59,10 @@ final class WithBaton {
     }
 
     void readWriteLock() throws InterruptedException {
-        // tag::readWriteLock[]
         DistributedReadWriteLock lock = DistributedReadWriteLock.on(client, "/locks/prices");
         try (LockHandle reading = lock.readLock().acquire(Duration.ofSeconds(10))) {
             shop.readPrices();
         }
-        // end::readWriteLock[]
     }
 
     void multiLock() throws InterruptedException {
@@ -77,12 +75,10 @@ final class WithBaton {
     }
 
     void semaphore() throws InterruptedException {
-        // tag::semaphore[]
         DistributedSemaphore semaphore = DistributedSemaphore.on(client, "/semaphores/printers", 3);
         try (LockHandle permit = semaphore.acquire(Duration.ofSeconds(10))) {
             shop.print();
         }
-        // end::semaphore[]
         semaphore.close();
     }
 
@@ -107,12 +103,10 @@ final class WithBaton {
     }
 
     void barrier() throws InterruptedException {
-        // tag::barrier[]
         DistributedBarrier barrier = DistributedBarrier.on(client, "/barriers/opening");
         barrier.setBarrier();
         shop.prepare(barrier::removeBarrier);
         boolean open = barrier.await(Duration.ofMinutes(1));
-        // end::barrier[]
         if (!open) {
             shop.log("the barrier is still set");
         }
@@ -128,10 +122,8 @@ final class WithBaton {
     }
 
     void atomicLong() {
-        // tag::atomicLong[]
         DistributedCounter orders = DistributedCounter.on(client, "/counters/orders");
         shop.log("orders: " + orders.addAndGet(1));
-        // end::atomicLong[]
     }
 
     void sharedCount() {
@@ -142,18 +134,14 @@ final class WithBaton {
     }
 
     void sharedValue() {
-        // tag::sharedValue[]
         NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.utf8());
         shop.log(banner.get().orElse("open"));
         banner.updateAndGet(text -> "closed");
-        // end::sharedValue[]
     }
 
     void cache() {
-        // tag::cache[]
         TreeCache cache = TreeCache.on(client, "/settings").start();
         cache.addListener(change -> shop.log(change.toString()));
-        // end::cache[]
         shop.awaitShutdown();
         cache.close();
     }
@@ -179,11 +167,9 @@ final class WithBaton {
     }
 
     void simpleQueue() throws InterruptedException {
-        // tag::simpleQueue[]
         SimpleQueue<String> queue = SimpleQueue.on(client, "/queues/parcels", DataCodec.utf8());
         queue.put("parcel 1");
         String parcel = queue.take(Duration.ofSeconds(10));
-        // end::simpleQueue[]
         shop.log(parcel);
         queue.close();
     }
@@ -211,20 +197,16 @@ final class WithBaton {
     }
 
     void nodes() {
-        // tag::nodes[]
         client.create("/shops/berlin/stock", "7".getBytes(UTF_8), CreateOptions.DEFAULT.withPersistentParents());
         byte[] stock = client.getData("/shops/berlin/stock").data();
         client.setData("/shops/berlin/stock", stock);
         client.delete("/shops/berlin", DeleteOptions.DEFAULT.withChildren());
-        // end::nodes[]
     }
 
     void transaction() {
-        // tag::transaction[]
         client.transaction()
                 .setData("/stock/berlin", "6".getBytes(UTF_8))
                 .setData("/stock/paris", "8".getBytes(UTF_8))
                 .commit();
-        // end::transaction[]
     }
 }

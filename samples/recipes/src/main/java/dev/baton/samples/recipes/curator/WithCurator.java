@@ -73,7 +73,6 @@ final class WithCurator {
     }
 
     void readWriteLock() throws Exception {
-        // tag::readWriteLock[]
         InterProcessReadWriteLock lock = new InterProcessReadWriteLock(client, "/locks/prices");
         lock.readLock().acquire();
         try {
@@ -81,7 +80,6 @@ final class WithCurator {
         } finally {
             lock.readLock().release();
         }
-        // end::readWriteLock[]
     }
 
     void multiLock() throws Exception {
@@ -97,7 +95,6 @@ final class WithCurator {
     }
 
     void semaphore() throws Exception {
-        // tag::semaphore[]
         InterProcessSemaphoreV2 semaphore = new InterProcessSemaphoreV2(client, "/semaphores/printers", 3);
         Lease lease = semaphore.acquire();
         try {
@@ -105,7 +102,6 @@ final class WithCurator {
         } finally {
             semaphore.returnLease(lease);
         }
-        // end::semaphore[]
     }
 
     void leaderLatch() throws Exception {
@@ -144,12 +140,10 @@ final class WithCurator {
     }
 
     void barrier() throws Exception {
-        // tag::barrier[]
         DistributedBarrier barrier = new DistributedBarrier(client, "/barriers/opening");
         barrier.setBarrier();
         shop.prepare(barrier::removeBarrier);
         barrier.waitOnBarrier(1, TimeUnit.MINUTES);
-        // end::barrier[]
     }
 
     void doubleBarrier() throws Exception {
@@ -162,7 +156,6 @@ final class WithCurator {
     }
 
     void atomicLong() throws Exception {
-        // tag::atomicLong[]
         DistributedAtomicLong orders =
                 new DistributedAtomicLong(client, "/counters/orders", new ExponentialBackoffRetry(100, 10));
         AtomicValue<Long> result = orders.increment();
@@ -170,7 +163,6 @@ final class WithCurator {
             throw new IllegalStateException("the increment failed");
         }
         shop.log("orders: " + result.postValue());
-        // end::atomicLong[]
     }
 
     void sharedCount() throws Exception {
@@ -183,26 +175,22 @@ final class WithCurator {
     }
 
     void sharedValue() throws Exception {
-        // tag::sharedValue[]
         SharedValue banner = new SharedValue(client, "/settings/banner", "open".getBytes(UTF_8));
         banner.start();
         shop.log(new String(banner.getValue(), UTF_8));
         while (!banner.trySetValue(banner.getVersionedValue(), "closed".getBytes(UTF_8))) {
             shop.log("another client changed the value first");
         }
-        // end::sharedValue[]
         banner.close();
     }
 
     void cache() {
-        // tag::cache[]
         CuratorCache cache = CuratorCache.build(client, "/settings");
         cache.listenable()
                 .addListener(CuratorCacheListener.builder()
                         .forAll((type, before, after) -> shop.log(type.toString()))
                         .build());
         cache.start();
-        // end::cache[]
         shop.awaitShutdown();
         cache.close();
     }
@@ -229,11 +217,9 @@ final class WithCurator {
     }
 
     void simpleQueue() throws Exception {
-        // tag::simpleQueue[]
         SimpleDistributedQueue queue = new SimpleDistributedQueue(client, "/queues/parcels");
         queue.offer("parcel 1".getBytes(UTF_8));
         byte[] parcel = queue.poll(10, TimeUnit.SECONDS);
-        // end::simpleQueue[]
         shop.log(new String(parcel, UTF_8));
     }
 
@@ -302,20 +288,16 @@ final class WithCurator {
     }
 
     void nodes() throws Exception {
-        // tag::nodes[]
         client.create().creatingParentsIfNeeded().forPath("/shops/berlin/stock", "7".getBytes(UTF_8));
         byte[] stock = client.getData().forPath("/shops/berlin/stock");
         client.setData().forPath("/shops/berlin/stock", stock);
         client.delete().guaranteed().deletingChildrenIfNeeded().forPath("/shops/berlin");
-        // end::nodes[]
     }
 
     void transaction() throws Exception {
-        // tag::transaction[]
         client.transaction()
                 .forOperations(
                         client.transactionOp().setData().forPath("/stock/berlin", "6".getBytes(UTF_8)),
                         client.transactionOp().setData().forPath("/stock/paris", "8".getBytes(UTF_8)));
-        // end::transaction[]
     }
 }
