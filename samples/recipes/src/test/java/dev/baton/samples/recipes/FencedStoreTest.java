@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 
 class FencedStoreTest {
+    /** In etcd-io/etcd#10811, a holder that was cut off continued to write. */
     @Test
     void refusesWhoeverHasBeenOvertaken() {
         FencedStore store = new FencedStore();

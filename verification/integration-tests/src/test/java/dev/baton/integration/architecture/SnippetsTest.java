@@ -86,12 +86,6 @@ class SnippetsTest {
     }
 
     @Test
-    void theReadmeShowsTheFirstExampleTest() throws IOException {
-        String example = blocks("docs/how-to/write-tests.md", "java").get(0);
-        assertThat(blocks("README.md", "java")).contains(example.substring(example.indexOf("@BatonTest")));
-    }
-
-    @Test
     void theKotlinGuideShowsItsWholeSample() throws IOException {
         assertThat(String.join("\n", blocks("docs/how-to/use-kotlin.md", "kotlin")))
                 .isEqualTo(withoutPackage(read("**/Coroutines.kt")));

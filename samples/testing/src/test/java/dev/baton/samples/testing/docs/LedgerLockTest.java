@@ -10,7 +10,7 @@ import dev.baton.testing.TestEnsemble;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Runs the test shown in the project's README. */
+/** Runs the first test of {@code docs/how-to/write-tests.md}. */
 @BatonTest
 class LedgerLockTest {
     @Test
