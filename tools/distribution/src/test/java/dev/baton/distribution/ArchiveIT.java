@@ -279,7 +279,9 @@ class ArchiveIT {
     @Test
     @EnabledIfSystemProperty(named = "baton.full", matches = "true")
     void eachFirstAnswerIsPrompt() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "not run: script, which provides a terminal, is not installed");
+        assumeTrue(
+                Files.isExecutable(Path.of("/usr/bin/script")),
+                "not run: script, which provides a terminal, is not installed");
         run(script("baton"), "--version"); // writes the CDS archive
         int adminPort = reservePort();
         startTwoOfThree(adminPort);

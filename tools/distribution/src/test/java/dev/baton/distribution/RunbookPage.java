@@ -65,7 +65,8 @@ final class RunbookPage implements AutoCloseable {
     /** Returns the sorted names of all pages except the one about Kubernetes, which has no commands for machines. */
     static List<String> names() throws IOException {
         try (Stream<Path> files = Files.list(DIRECTORY)) {
-            Stream<String> names = files.map(file -> file.getFileName().toString().replace(".md", ""));
+            Stream<String> names =
+                    files.map(file -> file.getFileName().toString().replace(".md", ""));
             return Stream.concat(names, Stream.of(RESTORE))
                     .filter(name -> !name.equals("kubernetes"))
                     .sorted()

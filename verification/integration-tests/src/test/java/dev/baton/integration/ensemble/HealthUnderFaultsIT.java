@@ -500,7 +500,8 @@ class HealthUnderFaultsIT {
                     .redirectErrorStream(true)
                     .start();
         } catch (IOException e) {
-            throw new TestAbortedException("the reports are true, but promtool is not installed to check the alerts", e);
+            throw new TestAbortedException(
+                    "the reports are true, but promtool is not installed to check the alerts", e);
         }
         String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(promtool.waitFor()).as(output).isZero();

@@ -1,10 +1,10 @@
 package dev.baton.simulation.client;
 
-import dev.baton.simulation.check.Searches;
 import dev.baton.simulation.check.Linearizability;
 import dev.baton.simulation.check.Linearizability.Action;
 import dev.baton.simulation.check.Linearizability.Operation;
 import dev.baton.simulation.check.Linearizability.Outcome;
+import dev.baton.simulation.check.Searches;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.ViolationError;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.baton.simulation.client;
 
-import dev.baton.simulation.check.Searches;
 import dev.baton.simulation.check.ClientChecker;
 import dev.baton.simulation.check.HistoryChecker;
+import dev.baton.simulation.check.Searches;
 import dev.baton.simulation.context.SimContext;
 import java.util.function.BooleanSupplier;
 

@@ -52,7 +52,7 @@ public final class Batch {
                     steps + other.steps,
                     decided + other.decided,
                     epochs + other.epochs,
- searches.plus(other.searches),
+                    searches.plus(other.searches),
                     wallNanos + other.wallNanos,
                     all,
                     failed);
@@ -63,7 +63,16 @@ public final class Batch {
             return String.format(
                     "%d seeds, %d runs, %.1f simulated hours, %d steps, %d transactions, %d epochs, %s, %.1f s,"
                             + " %.0f x real time, %d failures",
-                    seeds, runs, simulatedHours(), steps, decided, epochs, searches, wallNanos / 1e9, speed(), failures.size());
+                    seeds,
+                    runs,
+                    simulatedHours(),
+                    steps,
+                    decided,
+                    epochs,
+                    searches,
+                    wallNanos / 1e9,
+                    speed(),
+                    failures.size());
         }
     }
 
@@ -113,7 +122,8 @@ public final class Batch {
             thread.join();
         }
         long took = System.nanoTime() - begun;
-        return new Report(seeds, runs, simulatedNanos, steps, decided, epochs, searches, took, coverage, List.copyOf(failures));
+        return new Report(
+                seeds, runs, simulatedNanos, steps, decided, epochs, searches, took, coverage, List.copyOf(failures));
     }
 
     private void work() {

@@ -1,6 +1,5 @@
 package dev.baton.simulation.run;
 
-import dev.baton.simulation.check.Searches;
 import dev.baton.client.session.HostPort;
 import dev.baton.client.session.Receipts;
 import dev.baton.server.quorum.QuorumVerifier;
@@ -8,6 +7,7 @@ import dev.baton.server.stats.ServerStats;
 import dev.baton.server.stats.ZxidDigest;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.simulation.check.HistoryChecker;
+import dev.baton.simulation.check.Searches;
 import dev.baton.simulation.client.LockProgram;
 import dev.baton.simulation.client.Program;
 import dev.baton.simulation.client.ReadWriteProgram;
@@ -53,7 +53,8 @@ public final class Simulation implements SimCluster {
      * @param steps number of events
      * @param nanos simulated time
      */
-    public record Result(long traceHash, long steps, long nanos, int decided, int epochs, Searches searches, Coverage coverage) {
+    public record Result(
+            long traceHash, long steps, long nanos, int decided, int epochs, Searches searches, Coverage coverage) {
         static Result of(SimContext context, long steps, HistoryChecker history, Searches searches) {
             return new Result(
                     context.traceHash(),
@@ -61,7 +62,7 @@ public final class Simulation implements SimCluster {
                     context.now(),
                     history.decidedCount(),
                     history.epochCount(),
- searches,
+                    searches,
                     context.coverage());
         }
 

@@ -2,14 +2,14 @@ package dev.baton.simulation.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Random;
-import java.util.EnumSet;
-import java.util.Set;
 import dev.baton.simulation.check.Linearizability.Action;
 import dev.baton.simulation.check.Linearizability.Operation;
 import dev.baton.simulation.check.Linearizability.Outcome;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the checker rejects exactly those histories that are not linearizable. */
@@ -103,7 +103,8 @@ class LinearizabilityTest {
 
         assertThat(searches).isEqualTo(new Searches(1, 1));
         assertThat(searches.plus(new Searches(100, 0)).gaveUpTooOften()).isTrue();
-        assertThat(searches.plus(new Searches(Searches.RARE, 0)).gaveUpTooOften()).isFalse();
+        assertThat(searches.plus(new Searches(Searches.RARE, 0)).gaveUpTooOften())
+                .isFalse();
     }
 
     @Test
@@ -156,14 +157,12 @@ class LinearizabilityTest {
             if (rest.stream().anyMatch(other -> other.answered() < next.called())) {
                 continue;
             }
-            boolean found =
-                    switch (next.action()) {
-                        case WRITE -> hasOrder(rest, next.value(), version + 1);
-                        case SWAP -> next.version() == version && hasOrder(rest, next.value(), version + 1);
-                        case SWAP_REFUSED -> next.version() != version && hasOrder(rest, value, version);
-                        case READ ->
-                            next.value() == value && next.version() == version && hasOrder(rest, value, version);
-                    };
+            boolean found = switch (next.action()) {
+                case WRITE -> hasOrder(rest, next.value(), version + 1);
+                case SWAP -> next.version() == version && hasOrder(rest, next.value(), version + 1);
+                case SWAP_REFUSED -> next.version() != version && hasOrder(rest, value, version);
+                case READ -> next.value() == value && next.version() == version && hasOrder(rest, value, version);
+            };
             if (found) {
                 return true;
             }
