@@ -149,14 +149,17 @@
     <nullaway.version>0.14.4</nullaway.version>
     <!-- Warning-level checks take half of the compile time. To see their findings, pass -Derrorprone.warnings= -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
-    <!-- For all code: skip generated sources, and disable checks that are mostly noise. -->
+    <errorprone.generated>.*/generated-(test-)?sources/.*</errorprone.generated>
+    <!-- The test files that are older than the strict checks, and fail one. They get only the common ones. Add none. -->
+    <errorprone.olderTests>.*/(BatonLockRegistryTest|BatonRequestMetricsAutoConfigurationTest|ElectionMachineTest|HeldLeadership|HostilePeers|LockFeaturesIT|LockObservationsTest|PartitionAssignerIT|PrinterTest|PublicNamesTest|ReadWriteLockIT|RegisterCheckTest|SecureConnectionsTest|ServiceRegistrationTest|SessionMachineRandomTest|TransactionStateTest|TransactionTest)[.]java</errorprone.olderTests>
+    <!-- Disable checks that are mostly noise. -->
     <errorprone.common>
       ${errorprone.warnings}
-      -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:MissingSummary:OFF
+      -XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF
       -Xep:InlineFormatString:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ArrayRecordComponent:OFF
       -Xep:OperatorPrecedence:OFF
     </errorprone.common>
-    <!-- For production code: promote to errors the warnings that point to actual or likely bugs here. -->
+    <!-- Promote to errors the warnings that point to actual or likely bugs here. -->
     <errorprone.strict>
       -Xep:BadComparable:ERROR -Xep:BigDecimalEquals:ERROR -Xep:CatchAndPrintStackTrace:ERROR
       -Xep:ClassCanBeStatic:ERROR -Xep:DefaultCharset:ERROR -Xep:DoubleCheckedLocking:ERROR
@@ -167,6 +170,7 @@
       -Xep:StaticAssignmentInConstructor:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:UndefinedEquals:ERROR
       -Xep:UnusedVariable:ERROR -Xep:WaitNotInLoop:ERROR
     </errorprone.strict>
+    <errorprone.tests>-XepCompilingTestOnlyCode -Xep:CheckReturnValue:OFF -Xep:NullAway:OFF -XepOpt:NullAway:AnnotatedPackages=dev.baton</errorprone.tests>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
   </properties>
 
@@ -944,7 +948,7 @@
                     <compilerArgs combine.children="append">
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
-                      <arg>-Xplugin:ErrorProne ${errorprone.common} ${errorprone.strict} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.baton</arg>
+                      <arg>-Xplugin:ErrorProne ${errorprone.common} ${errorprone.strict} -XepExcludedPaths:${errorprone.generated} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.baton</arg>
                     </compilerArgs>
                   </configuration>
                 </execution>
@@ -954,7 +958,26 @@
                     <compilerArgs combine.children="append">
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
-                      <arg>-Xplugin:ErrorProne ${errorprone.common} -XepCompilingTestOnlyCode -Xep:CheckReturnValue:OFF -Xep:NullAway:OFF -XepOpt:NullAway:AnnotatedPackages=dev.baton</arg>
+                      <arg>-Xplugin:ErrorProne ${errorprone.common} ${errorprone.strict} ${errorprone.tests} -XepExcludedPaths:${errorprone.generated}|${errorprone.olderTests}</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+                <!-- Error Prone can exclude a file only from all checks, so these few are compiled once more. -->
+                <execution>
+                  <id>older-tests</id>
+                  <goals>
+                    <goal>testCompile</goal>
+                  </goals>
+                  <configuration>
+                    <useModulePath>false</useModulePath>
+                    <outputDirectory>${project.build.directory}/older/test-classes</outputDirectory>
+                    <testIncludes>
+                      <testInclude>%regex[${errorprone.olderTests}]</testInclude>
+                    </testIncludes>
+                    <compilerArgs combine.children="append">
+                      <arg>-XDcompilePolicy=simple</arg>
+                      <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>-Xplugin:ErrorProne ${errorprone.common} ${errorprone.tests}</arg>
                     </compilerArgs>
                   </configuration>
                 </execution>

@@ -65,12 +65,12 @@ class SiteIT {
         checkout.replace(
                 "docs/recipes/mutex.md",
                 "## Guarantee\n",
-                "<a href=\"../no-page/\">a</a> <a href=\"../semaphore/#no-heading\">b</a>\n\n## Guarantee\n");
+                "<a href=\"../no-page/\">a</a> <a href=\"../shared-locks/#no-heading\">b</a>\n\n## Guarantee\n");
 
         assertThat(checkout.failureOf("bash", ".ci/site", "0.10.0").lines().filter(line -> line.startsWith("dead ")))
                 .containsExactly(
                         "dead link in docs/recipes/mutex/index.html: ../no-page/",
-                        "dead anchor in docs/recipes/mutex/index.html: ../semaphore/#no-heading");
+                        "dead anchor in docs/recipes/mutex/index.html: ../shared-locks/#no-heading");
         assertThat(folder.resolve("target/site")).doesNotExist();
     }
 

@@ -138,7 +138,7 @@ class LinearizabilityTest {
                     boolean unknown = random.nextInt(3) == 0;
                     history.add(new Operation(called, unknown ? NEVER : answered, action, i + 1, version));
                     if (!unknown || random.nextBoolean()) {
-                        value = i + 1;
+                        value = i + 1L;
                         version++;
                     }
                 }
