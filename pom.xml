@@ -151,7 +151,7 @@
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <errorprone.generated>.*/generated-(test-)?sources/.*</errorprone.generated>
     <!-- The test files that are older than the strict checks, and fail one. They get only the common ones. Add none. -->
-    <errorprone.olderTests>.*/(BatonLockRegistryTest|BatonRequestMetricsAutoConfigurationTest|ElectionMachineTest|HeldLeadership|HostilePeers|LockFeaturesIT|LockObservationsTest|PartitionAssignerIT|PrinterTest|PublicNamesTest|ReadWriteLockIT|RegisterCheckTest|SecureConnectionsTest|ServiceRegistrationTest|SessionMachineRandomTest|TransactionStateTest|TransactionTest)[.]java</errorprone.olderTests>
+    <errorprone.olderTests>.*/(BatonLockRegistryTest|BatonRequestMetricsAutoConfigurationTest|ElectionMachineTest|HeldLeadership|HostilePeers|LockFeaturesIT|LockObservationsTest|PartitionAssignerIT|PrinterTest|PublicNamesTest|ReadWriteLockIT|RegisterCheckTest|SecureConnectionsTest|ServiceRegistrationTest|SessionMachineRandomTest|TransactionStateTest|spring/lock/TransactionTest)[.]java</errorprone.olderTests>
     <!-- Disable checks that are mostly noise. -->
     <errorprone.common>
       ${errorprone.warnings}
