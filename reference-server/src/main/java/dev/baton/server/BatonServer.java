@@ -55,7 +55,7 @@ public final class BatonServer implements AutoCloseable {
      * Starts a server and waits until it accepts connections. An ensemble member serves clients only once it has a
      * leader, which this method does not wait for.
      *
-     * @throws InvalidOptionException if the options contradict each other
+     * @throws dev.baton.server.options.InvalidOptionException if the options contradict each other
      * @throws dev.baton.server.storage.StorageException if another server uses the data directory, or if its files are
      *     damaged
      * @throws UncheckedIOException if the server cannot bind a port or write to its directory

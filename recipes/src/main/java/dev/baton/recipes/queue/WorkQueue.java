@@ -228,6 +228,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     /**
      * An item from an outbox.
      *
+     * @param <T> the type of the items
      * @param key see {@link WorkItem#key()}; empty if there is none
      */
     @InternalApi

@@ -8,11 +8,13 @@ import dev.baton.data.Acl;
 import dev.baton.data.ErrorCode;
 import dev.baton.integration.harness.RawConnection;
 import dev.baton.server.PortReservation;
+import dev.baton.server.net.DescriptorBudget;
 import dev.baton.testing.harness.ServerLogs;
 import dev.baton.testing.harness.ServerProduct;
 import dev.baton.testing.harness.ServerSettings;
 import dev.baton.testing.harness.ServerUnderTest;
 import dev.baton.wire.op.Create;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -34,9 +36,6 @@ class IdleConnectionsIT {
      * open from its class path.
      */
     private static final int DESCRIPTORS = 300;
-
-    /** Enough for those jars, but not for the descriptors that the server reserves. */
-    private static final int TOO_FEW_DESCRIPTORS = 170;
 
     private static final int CONNECTIONS = 400;
 
@@ -133,10 +132,10 @@ class IdleConnectionsIT {
     @Test
     void aServerThatCouldAdmitNobodyRefusesToStartAndNamesALimitThatWorks() {
         Pattern advice = Pattern.compile("open file limit is \\d+.* at least (\\d+).*ulimit -n");
+        int tooFew = descriptorsInUse() + DescriptorBudget.RESERVED_FROM_CLIENTS / 2;
         int needed;
         try (ServerUnderTest server = ServerProduct.BATON.server(settings())) {
-            assertThatThrownBy(() -> server.startWithDescriptors(TOO_FEW_DESCRIPTORS))
-                    .hasMessageContaining("died at start");
+            assertThatThrownBy(() -> server.startWithDescriptors(tooFew)).hasMessageContaining("died at start");
             Matcher named = advice.matcher(server.log());
             assertThat(named.find()).as(server.log()).isTrue();
             needed = Integer.parseInt(named.group(1));
@@ -144,6 +143,13 @@ class IdleConnectionsIT {
         try (ServerUnderTest server = ServerProduct.BATON.server(settings()).startWithDescriptors(needed);
                 RawConnection writer = RawConnection.session(server)) {
             assertRollsItsLog(server, writer);
+        }
+    }
+
+    /** Counts the descriptors of an idle server, which depend on whether it runs from one jar or from the class path. */
+    private static int descriptorsInUse() {
+        try (ServerUnderTest server = ServerProduct.BATON.server(settings()).startWithDescriptors(DESCRIPTORS)) {
+            return new File("/proc/" + server.pid() + "/fd").list().length;
         }
     }
 

@@ -476,6 +476,18 @@ public final class RecipeCalls {
                 empty,
                 (c, q) -> c.is(() -> q.putAll(List.of("a")), () -> q.putAllAsync(List.of("a")))
                         .plain());
+        List<WorkQueue.Relayed<String>> relayed = List.of(new WorkQueue.Relayed<>("a", "", "key"));
+        add(
+                "WorkQueue.relay",
+                empty,
+                (c, q) -> c.is(() -> q.relay(relayed), () -> q.relayAsync(relayed))
+                        .plain());
+        add("WorkQueue.pause", empty, (c, q) -> c.is(q::pause, q::pauseAsync).plain());
+        add("WorkQueue.resume", c -> {
+            var queue = empty.make(c);
+            queue.pause();
+            c.is(queue::resume, queue::resumeAsync).plain();
+        });
         add("WorkQueue.size", empty, (c, q) -> c.is(q::size, q::sizeAsync).plain());
         Duration delay = Duration.ofHours(1);
         add(
@@ -484,6 +496,20 @@ public final class RecipeCalls {
                 (c, q) -> c.is(() -> q.put("a", delay), () -> q.putAsync("a", delay))
                         .plain());
         add("WorkQueue.status", empty, (c, q) -> c.is(q::status, q::statusAsync).plain());
+        Maker<WorkQueue<String>> retrying = c -> {
+            var queue = c.own(WorkQueue.on(c.client, c.path, TEXT, WorkQueueOptions.DEFAULT.withBackoff(delay, delay)));
+            queue.put("a");
+            queue.take(LIMIT).fail(new IllegalStateException());
+            return queue;
+        };
+        add(
+                "WorkQueue.retryingItems",
+                retrying,
+                (c, q) -> c.is(q::retryingItems, q::retryingItemsAsync).plain());
+        add(
+                "WorkQueue.retryNow",
+                retrying,
+                (c, q) -> c.is(q::retryNow, q::retryNowAsync).plain());
         Maker<WorkQueue<String>> dead = c -> {
             var queue = c.own(WorkQueue.on(c.client, c.path, TEXT, WorkQueueOptions.DEFAULT.withMaxAttempts(1)));
             queue.put("a");
