@@ -191,6 +191,11 @@ final class MySqlDialect implements Dialect {
                 + columns.stream().map(name -> name + " = VALUES(" + name + ")").collect(joining(", "));
     }
 
+    @Override
+    public boolean indexesEndWithId() {
+        return true;
+    }
+
     /** Otherwise MariaDB reads a queue's keys from the first one on, also for a late page. */
     @Override
     public String keyIndexHint() {
