@@ -16,7 +16,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -120,6 +119,7 @@ abstract class TaskLoadSuite extends TaskSupportSuite {
             long target = history.order.get() + phaseCalls;
             int crashTarget = crashes.get() + 4;
             awaitFast()
+                    .atMost(Duration.ofMinutes(5)) // a phase has thousands of commits, which a busy disk makes slow
                     .until(() -> (history.order.get() > target && crashes.get() > crashTarget)
                             || threads.stream().anyMatch(Future::isDone));
             fault.run();
@@ -224,16 +224,13 @@ abstract class TaskLoadSuite extends TaskSupportSuite {
         JdbcOutbox instance = JdbcOutbox.on(client, pool(1));
         closeAfterTest(instance.startRelay());
         Connection connection = closeAfterTest(source.getConnection());
-        JdbcOutbox empty = JdbcOutbox.on(client, pool(1)).withTable("empty_outbox");
-        empty.createTables();
-        closeAfterTest(empty.startRelay()); // with a relay, each call also checks where its connection leads
         fill(queue, 1_000_000, NEXT_MONTH);
 
-        assertAsFast("schedule", instance, empty, (target, i) -> {
-            target.schedule(connection, queue, "key " + i, new byte[20], NEXT_MONTH.plusSeconds(i * 300L));
+        assertReadsFewRows("schedule", (transaction, i) -> {
+            instance.schedule(transaction, queue, "key " + i, new byte[20], NEXT_MONTH.plusSeconds(i * 300L));
         });
-        assertAsFast("cancel", instance, empty, (target, i) -> target.cancel(connection, queue, "key " + i));
-        assertAsFast("cancel nothing", instance, empty, (target, i) -> target.cancel(connection, queue, "none " + i));
+        assertReadsFewRows("cancel", (transaction, i) -> instance.cancel(transaction, queue, "key " + i));
+        assertReadsFewRows("cancel nothing", (transaction, i) -> instance.cancel(transaction, queue, "none " + i));
 
         long before = rowsRead();
         // Without a wake-up, as if the instance that scheduled it were gone.
@@ -409,24 +406,23 @@ abstract class TaskLoadSuite extends TaskSupportSuite {
 
     @FunctionalInterface
     private interface Operation {
-        void run(JdbcOutbox target, int number) throws SQLException;
+        void run(Connection transaction, int number) throws SQLException;
     }
 
-    /** Compares median times. The two outboxes take turns, so that other load slows both. */
-    private static void assertAsFast(String what, JdbcOutbox full, JdbcOutbox empty, Operation operation)
-            throws SQLException {
-        List<JdbcOutbox> targets = List.of(full, empty);
-        long[][] nanos = new long[2][3_000];
-        for (int i = 0; i < 3_000; i++) {
-            for (int side = 0; side < 2; side++) {
-                long start = System.nanoTime();
-                operation.run(targets.get(side), i);
-                nanos[side][i] = System.nanoTime() - start;
+    /** Checks that a call finds its row through an index. Unlike its time, that does not depend on other load. */
+    private void assertReadsFewRows(String what, Operation operation) throws SQLException {
+        int calls = 3_000;
+        try (Connection transaction = source.getConnection()) {
+            transaction.setAutoCommit(false);
+            long before = rowsReadBy(transaction);
+            for (int i = 0; i < calls; i++) {
+                operation.run(transaction, i);
             }
+            long read = rowsReadBy(transaction) - before;
+            transaction.commit();
+            System.out.println(read + " rows were read for " + calls + " calls: " + what);
+            assertThat(read).as("the rows read to %s", what).isLessThan(5L * calls);
         }
-        Arrays.stream(nanos).forEach(Arrays::sort);
-        System.out.println(what + ": " + nanos[0][1_500] + " ns, and " + nanos[1][1_500] + " ns if the table is empty");
-        assertThat(nanos[0][1_500]).as(what).isLessThan(2 * nanos[1][1_500]);
     }
 
     /** Adds tasks with SQL, which is much faster than scheduling each. They are due a second apart. */
