@@ -97,9 +97,8 @@
     <!-- Run the tests on another JDK: -Dbaton.test.jvm=/path/to/java. Empty means the JDK that runs Maven. -->
     <baton.test.jvm/>
     <!-- Let Mockito attach its agent, and Netty load its natives, without a warning, and keep Byte Buddy from
-         using sun.misc.Unsafe. Allowing Unsafe instead would make Netty use it, unlike in production.
-         Keep the shell's variables out of Spring's contexts, where NAME, which WSL exports, would be the property "name". -->
-    <baton.test.args>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dnet.bytebuddy.safe=true -Dspring.getenv.ignore=true</baton.test.args>
+         using sun.misc.Unsafe. Allowing Unsafe instead would make Netty use it, unlike in production. -->
+    <baton.test.args>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dnet.bytebuddy.safe=true</baton.test.args>
     <!-- Tests are short or mostly idle, so minimal JIT compilation is cheapest. For long runs: -Dbaton.test.jit= -->
     <baton.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</baton.test.jit>
 
