@@ -1,5 +1,6 @@
 /** JDBC, Jackson and Micrometer integrations for the client and the recipes. Each class needs only its own library. */
-@SuppressWarnings("requires-automatic") // Micrometer has no module descriptors
+// Micrometer has no module descriptors, and the starter is built later.
+@SuppressWarnings({"requires-automatic", "module"})
 module dev.baton.bindings {
     requires transitive dev.baton.client;
     requires org.slf4j;
@@ -13,6 +14,10 @@ module dev.baton.bindings {
     requires static org.jspecify;
 
     exports dev.baton.bindings.jdbc;
+    exports dev.baton.bindings.jdbc.internal.databases to
+            dev.baton.spring;
+    exports dev.baton.bindings.jdbc.internal.fence to
+            dev.baton.spring;
     exports dev.baton.bindings.json;
     exports dev.baton.bindings.metrics;
 }

@@ -1,17 +1,22 @@
 package dev.baton.bindings.jdbc;
 
-import dev.baton.bindings.jdbc.FenceRow.Shortcut;
+import dev.baton.bindings.jdbc.internal.databases.Dialect;
+import dev.baton.bindings.jdbc.internal.databases.FenceDialect;
+import dev.baton.bindings.jdbc.internal.databases.FenceRow;
+import dev.baton.bindings.jdbc.internal.databases.FenceRow.Shortcut;
+import dev.baton.bindings.jdbc.internal.databases.NetworkTimeout;
+import dev.baton.bindings.jdbc.internal.databases.Schema;
+import dev.baton.bindings.jdbc.internal.databases.Table;
+import dev.baton.bindings.jdbc.internal.fence.Holders;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.Durations;
-import dev.baton.data.InternalApi;
 import dev.baton.recipes.DistributedLease;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockLostException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
-import java.sql.SQLTransientConnectionException;
 import java.sql.SQLTransientException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -153,7 +158,7 @@ public final class JdbcFence {
                 // Only the outermost transaction may insert its row in the fence table. takeOver sees only committed
                 // rows, so it would not wait for a nested transaction whose row is newly inserted and uncommitted.
                 FenceRow row = FenceRow.of(table, hold, nesting);
-                long stored = nesting == 0 ? row.lockOrInsert(transaction) : row.lockIfPresent(transaction);
+                long stored = nesting == 0 ? lockOrInsert(transaction, row) : lockIfPresent(transaction, row);
                 if (stored == FenceRow.NO_ROW) {
                     throw new SQLTransientException("the row of " + hold.serverPath() + " in " + table
                             + " was removed while a nested transaction began; retry the transaction");
@@ -187,7 +192,7 @@ public final class JdbcFence {
      */
     public void checkBeforeCommit(Connection connection, DistributedLease lease, int nesting) throws SQLException {
         List<ExclusiveHold> holds = holdsToFence(connection, lease, nesting);
-        if (Dialect.of(connection).canLoseLocks()) {
+        if (FenceDialect.of(connection).canLoseLocks()) {
             for (ExclusiveHold hold : holds) {
                 use(connection, transaction -> checkRow(transaction, lease, hold, FenceRow.of(table, hold, nesting)));
             }
@@ -229,12 +234,12 @@ public final class JdbcFence {
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
             use(database, connection -> {
                 FenceRow row = FenceRow.of(table, hold, 0);
-                Shortcut shortcut = Dialect.of(connection).tryTakeOver(connection, row);
+                Shortcut shortcut = FenceDialect.of(connection).tryTakeOver(connection, row);
                 if (shortcut == Shortcut.DONE) {
                     return;
                 }
                 Table.inTransaction(connection, transaction -> {
-                    admit(transaction, lease, hold, row, row.lockOrInsert(transaction));
+                    admit(transaction, lease, hold, row, lockOrInsert(transaction, row));
                     if (shortcut != Shortcut.NO_NESTED_ROWS) {
                         takeOverNestedRows(transaction, lease, hold);
                     }
@@ -248,7 +253,7 @@ public final class JdbcFence {
     public void prepareNested(DataSource database, DistributedLease lease, int nesting) throws SQLException {
         Arguments.atLeast("nesting", nesting, 0);
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
-            inTransaction(database, FenceRow.of(table, hold, nesting)::lockOrInsert);
+            inTransaction(database, connection -> lockOrInsert(connection, FenceRow.of(table, hold, nesting)));
         }
     }
 
@@ -290,21 +295,15 @@ public final class JdbcFence {
      * {@code fence-h2.sql}.
      */
     public void createTable(DataSource database) throws SQLException {
-        Schema.ofFence(table).create(database);
+        new Schema(table, List.of(""), List.of()).create(database);
     }
 
-    /**
-     * Returns whether a query, lock or network timeout has ended one of the fence's statements. A timeout of a pool or of
-     * a login does not count.
-     */
-    @InternalApi
-    public static boolean isTimeout(SQLException failure) {
-        if (failure instanceof SQLTransientConnectionException && failure.getCause() instanceof SQLException) {
-            return false; // HikariCP's timeout has the codes of the last error that the pool has seen
-        }
-        return failure instanceof NetworkTimeout.Expired
-                || Dialect.any(failure, Dialect::isLockTimeout)
-                || Dialect.any(failure, Dialect::isQueryTimeout);
+    private static long lockOrInsert(Connection connection, FenceRow row) throws SQLException {
+        return FenceDialect.of(connection).lockOrInsert(connection, row);
+    }
+
+    private static long lockIfPresent(Connection connection, FenceRow row) throws SQLException {
+        return row.lockIfPresent(connection, FenceDialect.of(connection).usedAt());
     }
 
     private void inTransaction(DataSource database, Table.Work work) throws SQLException {
@@ -328,7 +327,7 @@ public final class JdbcFence {
             throws SQLException {
         for (int nesting : FenceRow.of(table, hold, 0).nestedLevels(connection)) {
             FenceRow row = FenceRow.of(table, hold, nesting);
-            long stored = row.lockIfPresent(connection);
+            long stored = lockIfPresent(connection, row);
             if (stored != FenceRow.NO_ROW) {
                 admit(connection, lease, hold, row, stored);
             }
@@ -359,7 +358,7 @@ public final class JdbcFence {
         // ensemble whether we are still the holder. The row is already locked, so anyone who acquires the lock
         // afterwards waits for this transaction.
         Holders.requireConfirmed(lease, hold);
-        Dialect.of(connection).storeToken(connection, row);
+        FenceDialect.of(connection).storeToken(connection, row);
     }
 
     @Override

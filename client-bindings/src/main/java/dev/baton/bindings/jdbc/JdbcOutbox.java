@@ -1,6 +1,19 @@
 package dev.baton.bindings.jdbc;
 
-import dev.baton.bindings.jdbc.TaskTable.NewTask;
+import static dev.baton.bindings.jdbc.internal.databases.OutboxDialect.TEXT_COLUMN_LENGTH;
+
+import dev.baton.bindings.jdbc.internal.databases.OutboxDialect;
+import dev.baton.bindings.jdbc.internal.databases.Schema;
+import dev.baton.bindings.jdbc.internal.databases.SqlAction;
+import dev.baton.bindings.jdbc.internal.databases.Table;
+import dev.baton.bindings.jdbc.internal.outbox.DueTime;
+import dev.baton.bindings.jdbc.internal.outbox.OutboxLocation;
+import dev.baton.bindings.jdbc.internal.outbox.OutboxLocator;
+import dev.baton.bindings.jdbc.internal.outbox.OutboxTable;
+import dev.baton.bindings.jdbc.internal.outbox.RelayDriver;
+import dev.baton.bindings.jdbc.internal.outbox.RelaySettings;
+import dev.baton.bindings.jdbc.internal.outbox.TaskTable;
+import dev.baton.bindings.jdbc.internal.outbox.TaskTable.NewTask;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.RequestTooLargeException;
@@ -50,24 +63,20 @@ import javax.sql.DataSource;
  * <p>The supported databases are those of {@link JdbcFence}. Instances are thread-safe.
  */
 public final class JdbcOutbox {
-    /** The length of the columns for a path and a key. */
-    static final int TEXT_COLUMN_LENGTH = 500;
-
     private static final Pattern MARK = Pattern.compile("[a-z0-9-]{0,32}");
     private static final int TRACE_COLUMN_LENGTH = 512;
 
     /** More than a queue needs of a frame besides the item, so that an item that is too large fails before the commit. */
     private static final int FRAME_RESERVE_BYTES = 8 * 1024;
 
-    // also used by the relay
-    final BatonClient client;
-    final Duration pollInterval;
-    final InstantSource clock;
-    final Function<String, WorkQueueOptions<? super byte[]>> queueOptions;
-    final BiConsumer<String, WorkQueue<?>> queueObserver;
+    private final BatonClient client;
+    private final Duration pollInterval;
+    private final InstantSource clock;
+    private final Function<String, WorkQueueOptions<? super byte[]>> queueOptions;
+    private final BiConsumer<String, WorkQueue<?>> queueObserver;
 
     /** Shared by the outboxes with the same table and mark, so that all of them follow the relay of any. */
-    final OutboxLocator locator;
+    private final OutboxLocator locator;
 
     private JdbcOutbox(
             BatonClient client,
@@ -201,7 +210,7 @@ public final class JdbcOutbox {
      * @throws OutdatedTableException if the tables need any other step, or if a step has failed
      */
     public void createTables() throws SQLException {
-        Schema.ofOutbox(mainTable()).create(locator.database);
+        withSchema(() -> locator.named.schema().create(locator.database));
     }
 
     /**
@@ -211,18 +220,26 @@ public final class JdbcOutbox {
      */
     @InternalApi
     public void checkVersion(boolean upgrade) throws SQLException {
-        Schema schema = Schema.ofOutbox(mainTable());
-        if (upgrade) {
-            schema.upgrade(locator.database);
-        } else {
-            Table.inTransaction(locator.database, schema::check);
-        }
+        Schema schema = locator.named.schema();
+        withSchema(
+                upgrade
+                        ? () -> schema.upgrade(locator.database)
+                        : () -> Table.inTransaction(locator.database, schema::check));
     }
 
     /** Runs the statements of a relay on no row, on this thread, and throws if the database refuses one. */
     @InternalApi
     public void checkRelay() throws SQLException {
-        Table.inTransaction(locator.database, connection -> OutboxLocation.find(connection, locator.named));
+        withSchema(() ->
+                Table.inTransaction(locator.database, connection -> OutboxLocation.find(connection, locator.named)));
+    }
+
+    private static void withSchema(SqlAction action) throws SQLException {
+        try {
+            action.run();
+        } catch (Schema.Outdated e) {
+            throw new OutdatedTableException(e);
+        }
     }
 
     /** Announces a relay, so that the calls before its start are checked against its database too. */
@@ -345,14 +362,18 @@ public final class JdbcOutbox {
      * @return empty if there is none, or if it was due and has already been moved to the outbox
      */
     public Optional<WaitingTask<byte[]>> findTask(Connection connection, String queue, String key) throws SQLException {
-        return tasksWith(connection, queue, key).reader().find(connection, queue, key);
+        return tasksWith(connection, queue, key)
+                .reader()
+                .find(connection, queue, key)
+                .map(TaskQuery::taskOf);
     }
 
     /** Returns a page of a queue's waiting tasks and delayed items, as the connection's transaction sees them. */
     public TaskPage<byte[]> listTasks(Connection connection, String queue, TaskQuery query) throws SQLException {
         checkPath(queue);
-        String prefix = Objects.requireNonNullElse(query.keyPrefix, TaskTable.NO_KEY);
-        return tableFor(connection, queue, prefix).tasks().reader().list(connection, queue, query);
+        String prefix = Objects.requireNonNullElse(query.selection.keyPrefix(), TaskTable.NO_KEY);
+        return query.pageOf(
+                tableFor(connection, queue, prefix).tasks().reader().list(connection, queue, query.selection));
     }
 
     /**
@@ -392,7 +413,7 @@ public final class JdbcOutbox {
 
     /** Returns the table into which a connection must write a row with the given texts. */
     private OutboxTable tableFor(Connection connection, String queue, String key) throws SQLException {
-        Dialect dialect = Dialect.of(connection);
+        OutboxDialect dialect = OutboxDialect.of(connection);
         dialect.requireStorable(connection, "path", queue, TEXT_COLUMN_LENGTH);
         dialect.requireStorable(connection, "key", key, TEXT_COLUMN_LENGTH);
         return locator.forProducer(connection, queue);
@@ -409,7 +430,8 @@ public final class JdbcOutbox {
     public OutboxRelay startRelay() {
         locator.expectRelay();
         locator.requireUsable();
-        return OutboxRelay.start(this);
+        return new OutboxRelay(RelayDriver.start(
+                new RelaySettings(client, locator, pollInterval, clock, queueOptions, queueObserver)));
     }
 
     @Override

@@ -1,33 +1,11 @@
 package dev.baton.bindings.jdbc;
 
-import dev.baton.bindings.jdbc.BacklogMachine.Found;
-import dev.baton.bindings.jdbc.BacklogMachine.Outcome;
-import dev.baton.bindings.jdbc.BacklogMachine.Plan;
-import dev.baton.bindings.jdbc.BacklogMachine.Scan;
-import dev.baton.bindings.jdbc.BacklogMachine.Turn;
-import dev.baton.bindings.jdbc.RelayMachine.Round;
-import dev.baton.bindings.jdbc.RelayMachine.Stop;
-import dev.baton.bindings.jdbc.RelayMachine.Wait;
-import dev.baton.client.BatonClient;
-import dev.baton.client.event.ConnectionState;
-import dev.baton.client.event.ListenerRegistration;
-import dev.baton.client.internal.FailureLog;
-import dev.baton.client.internal.SafeLogger;
+import dev.baton.bindings.jdbc.internal.outbox.RelayDriver;
 import dev.baton.recipes.queue.DueWork;
 import dev.baton.recipes.queue.WorkQueueConsumer;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Moves the committed items of a {@link JdbcOutbox} to their queues, on a daemon thread of its own. Thread-safe.
@@ -44,48 +22,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * seen, but at most every 50 milliseconds.
  */
 public final class OutboxRelay implements AutoCloseable {
-    private static final long CLOSE_WAIT_MILLIS = 5_000;
+    private final RelayDriver driver;
 
-    private final BatonClient client;
-    private final OutboxLocator locator;
-    private final InstantSource clock;
-    private final FailureLog failures;
-
-    /** Has its own limit, so that an outage of the database does not hide that the relay could not use it anyway. */
-    private final FailureLog refusals;
-
-    private final Thread thread = OutboxLocator.newThread(this::run, "baton-outbox");
-    private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
-
-    private final AtomicBoolean pollRequested = new AtomicBoolean();
-
-    private volatile boolean closing;
-    private volatile boolean stopped;
-    private volatile Optional<OutboxStatus> status = Optional.empty();
-
-    // confined to the relay's thread, which only executes the commands of the machine
-    private final RelayMachine machine;
-    private final RelayQueues queues;
-
-    private OutboxRelay(JdbcOutbox outbox) {
-        this.client = outbox.client;
-        this.locator = outbox.locator;
-        this.clock = outbox.clock;
-        this.failures = new FailureLog(SafeLogger.of(OutboxRelay.class), outbox.table());
-        this.refusals = new FailureLog(SafeLogger.of(OutboxRelay.class), outbox.table());
-        this.machine = new RelayMachine(outbox.pollInterval.toNanos(), System.nanoTime());
-        this.queues = new RelayQueues(outbox);
-    }
-
-    static OutboxRelay start(JdbcOutbox outbox) {
-        OutboxRelay relay = new OutboxRelay(outbox);
-        relay.thread.start();
-        return relay;
+    OutboxRelay(RelayDriver driver) {
+        this.driver = driver;
     }
 
     /** Makes the relay look for rows now instead of at its next poll. Call it after a commit. Does not block. */
     public void wakeUp() {
-        var unused = wakeUps.offer(true); // one pending wake-up is enough
+        driver.wakeUp();
     }
 
     /**
@@ -93,7 +38,7 @@ public final class OutboxRelay implements AutoCloseable {
      * closed. Does not block.
      */
     public Optional<OutboxStatus> lastKnownStatus() {
-        return stopped ? Optional.empty() : status;
+        return driver.lastKnownStatus().map(status -> new OutboxStatus(status.rows(), status.oldest()));
     }
 
     /**
@@ -105,115 +50,7 @@ public final class OutboxRelay implements AutoCloseable {
      * @throws AssertionError after the timeout. It names the unfinished items and their errors
      */
     public void deliverDue(Duration timeout, WorkQueueConsumer... consumers) {
-        DueWork.assertFinished(timeout, List.of(consumers), this::pollIfUndelivered);
-    }
-
-    private List<String> pollIfUndelivered() {
-        List<String> undelivered = new ArrayList<>();
-        try {
-            Table.inTransaction(locator.database, connection -> {
-                OutboxTable table = locator.forProducer(connection, "a test");
-                undelivered.addAll(table.describeUndelivered(connection, clock.instant()));
-            });
-        } catch (SQLException e) {
-            throw new IllegalStateException(
-                    "cannot read the table " + locator.named.table() + ": " + e.getMessage(), e);
-        }
-        if (!undelivered.isEmpty()) {
-            pollRequested.set(true);
-            wakeUp();
-        }
-        return undelivered;
-    }
-
-    private void run() {
-        try (ListenerRegistration _ = client.addConnectionStateListener(_ -> wakeUp())) {
-            for (long waitNanos = 0; !stopped; ) {
-                if (wakeUps.poll(waitNanos, TimeUnit.NANOSECONDS) != null) {
-                    machine.wokenUp();
-                }
-                if (pollRequested.getAndSet(false)) {
-                    machine.pollNow(System.nanoTime());
-                }
-                if (closing) {
-                    machine.close(System.nanoTime());
-                }
-                waitNanos = 0;
-                switch (machine.next(System.nanoTime(), client.state() == ConnectionState.CONNECTED)) {
-                    case Round round -> execute(round);
-                    case Wait(long nanos) -> waitNanos = nanos;
-                    case Stop _ -> stopped = true;
-                }
-            }
-        } catch (InterruptedException e) {
-            failures.warn("the relay was interrupted and has stopped; other instances relay its rows");
-        } finally {
-            stopped = true;
-        }
-    }
-
-    private void execute(Round round) {
-        try (Connection connection = locator.database.getConnection();
-                NetworkTimeout _ = NetworkTimeout.set(connection, OutboxLocator.NETWORK_TIMEOUT)) {
-            OutboxTable table = locator.forRelay(connection);
-            if (round.relaysBatch()) {
-                relayBatch(connection, table);
-            }
-            if (round.movesTasks()) {
-                atReadCommitted(connection, table, transaction -> moveTasks(transaction, table, round));
-            }
-        } catch (SQLException | RuntimeException | Error e) {
-            status = Optional.empty();
-            machine.failed(System.nanoTime());
-            locator.failed(e);
-            SQLException refusal = OutboxLocator.refusalIn(e);
-            if (refusal != null) {
-                refusals.warn("the relay moves no rows, because " + refusal.getMessage());
-            } else if (!stopped) { // a later failure only means that the pool is closed
-                failures.failed("cannot use the outbox's tables; will retry", e);
-            }
-        }
-    }
-
-    private void relayBatch(Connection connection, OutboxTable table) throws SQLException {
-        BacklogMachine backlog = machine.backlog;
-        Optional<Turn> turn = backlog.nextTurn(System.nanoTime());
-        int room = turn.map(held -> queues.room(held.queue())).orElse(0);
-        List<Scan> scans = backlog.scans(turn, room, System.nanoTime());
-        if (scans.isEmpty()) {
-            return;
-        }
-        atReadCommitted(connection, table, transaction -> {
-            List<Found> found = new ArrayList<>();
-            for (Scan scan : scans) {
-                found.add(Found.of(scan, table.lock(transaction, scan, System.currentTimeMillis())));
-            }
-            Plan plan = backlog.plan(found, room);
-            Map<Long, Outcome> outcomes = queues.put(plan.offered(), table.items(transaction, plan.offered()));
-            table.apply(transaction, backlog.settle(plan, outcomes, System.nanoTime()), System.currentTimeMillis());
-        });
-    }
-
-    private void moveTasks(Connection connection, OutboxTable table, Round round) throws SQLException {
-        if (round.readsStatus()) { // before the move, which should hold its locks only briefly
-            long nowMillis = clock.instant().toEpochMilli();
-            status = Optional.of(table.status(connection, nowMillis, System.currentTimeMillis() - nowMillis));
-        }
-        Instant now = clock.instant();
-        // This ignores due rows that another transaction has locked. If they stay, a later move finds them.
-        long dueMillis = table.tasks().firstDueAfter(connection, now.toEpochMilli());
-        int moved = table.tasks().moveDue(connection, now);
-        long untilDueNanos = TimeUnit.MILLISECONDS.toNanos(
-                dueMillis - Math.max(0, clock.instant().toEpochMilli()));
-        machine.moved(round, moved, moved >= TaskTable.MOVE_ROWS, untilDueNanos, System.nanoTime());
-    }
-
-    /**
-     * Runs work in a transaction. At a higher level, InnoDB would lock the gaps between the rows too, so producers could
-     * not insert while the relay waits for the ensemble. PostgreSQL would fail concurrent relays.
-     */
-    private static void atReadCommitted(Connection connection, OutboxTable table, Table.Work work) throws SQLException {
-        Dialect.of(connection).atReadCommitted(connection, table.table(), work);
+        DueWork.assertFinished(timeout, List.of(consumers), driver::pollIfUndelivered);
     }
 
     /**
@@ -221,18 +58,11 @@ public final class OutboxRelay implements AutoCloseable {
      */
     @Override
     public void close() {
-        closing = true;
-        wakeUp();
-        try {
-            thread.join(CLOSE_WAIT_MILLIS); // do not interrupt: that would close the files of an H2 database
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        stopped = true;
+        driver.close();
     }
 
     @Override
     public String toString() {
-        return "OutboxRelay[" + locator.named.table() + "]";
+        return "OutboxRelay[" + driver.table() + "]";
     }
 }

@@ -6,12 +6,7 @@ import java.sql.SQLException;
 public final class OutdatedTableException extends SQLException {
     private static final long serialVersionUID = 1L;
 
-    OutdatedTableException(String message) {
-        super(message);
-    }
-
-    /** Keeps the codes of the failed upgrade, which tell whether another attempt can succeed. */
-    OutdatedTableException(String message, SQLException cause) {
-        super(message, cause.getSQLState(), cause.getErrorCode(), cause);
+    OutdatedTableException(SQLException cause) {
+        super(cause.getMessage(), cause.getSQLState(), cause.getErrorCode(), cause);
     }
 }

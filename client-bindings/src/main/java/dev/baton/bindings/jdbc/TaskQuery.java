@@ -1,11 +1,17 @@
 package dev.baton.bindings.jdbc;
 
+import dev.baton.bindings.jdbc.internal.outbox.TaskReader.Row;
+import dev.baton.bindings.jdbc.internal.outbox.TaskSelection;
+import dev.baton.bindings.jdbc.internal.outbox.TaskSelection.Position;
+import dev.baton.bindings.jdbc.internal.outbox.TaskTable;
 import dev.baton.client.internal.Arguments;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -28,23 +34,18 @@ public final class TaskQuery {
     /** A decoded cursor: the row's id, and its key or its due time. */
     private static final Pattern CURSOR = Pattern.compile("(\\p{XDigit}{32})(?:k([^\\x00]*)|t(-?\\d{1,19}))");
 
-    /** The last row of a page. Its value in the sorted column is a {@code String} or a {@code Long}. */
-    record Position(Object value, byte[] id) {}
-
-    /** Null for the order by due time. */
-    final @Nullable String keyPrefix;
-
-    final Instant from;
-    final Instant until;
-    final int limit;
-    final @Nullable Position position;
+    final TaskSelection selection;
 
     private TaskQuery(@Nullable String keyPrefix, Instant from, Instant until, int limit, @Nullable Position position) {
-        this.keyPrefix = keyPrefix;
-        this.from = from;
-        this.until = until;
-        this.limit = limit;
-        this.position = position;
+        this.selection = new TaskSelection(keyPrefix, from, until, limit, position);
+    }
+
+    private TaskQuery with(int limit, @Nullable Position position) {
+        return new TaskQuery(selection.keyPrefix(), selection.from(), selection.until(), limit, position);
+    }
+
+    private boolean isByKey() {
+        return selection.keyPrefix() != null;
     }
 
     /**
@@ -78,7 +79,7 @@ public final class TaskQuery {
     /** Sets the size of a page, up to 1,000. The default is 100. A page holds the payloads of its tasks. */
     public TaskQuery withLimit(int newLimit) {
         Arguments.between("limit", newLimit, 1, LIMIT_MAX);
-        return new TaskQuery(keyPrefix, from, until, newLimit, position);
+        return with(newLimit, selection.position());
     }
 
     /**
@@ -90,27 +91,39 @@ public final class TaskQuery {
     public TaskQuery after(String cursor) {
         try {
             Matcher parts = CURSOR.matcher(new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.UTF_8));
-            String value = parts.matches() ? parts.group(keyPrefix != null ? 2 : 3) : null;
+            String value = parts.matches() ? parts.group(isByKey() ? 2 : 3) : null;
             if (value == null) {
                 throw new IllegalArgumentException("unknown format");
             }
             byte[] id = HexFormat.of().parseHex(parts.group(1));
-            return new TaskQuery(
-                    keyPrefix, from, until, limit, new Position(keyPrefix != null ? value : Long.valueOf(value), id));
+            return with(selection.limit(), new Position(isByKey() ? value : Long.valueOf(value), id));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("invalid cursor: expected the 'next' of a page of the same query", e);
         }
     }
 
-    /** Returns the cursor for the page behind a row. */
-    String cursorOf(byte[] id, String key, long dueMillis) {
-        String text = HexFormat.of().formatHex(id) + (keyPrefix != null ? "k" + key : "t" + dueMillis);
+    /** Returns the page for the selected rows, of which there is one too many unless it is the last page. */
+    TaskPage<byte[]> pageOf(List<Row> rows) {
+        int limit = selection.limit();
+        return new TaskPage<>(
+                rows.stream().limit(limit).map(TaskQuery::taskOf).toList(),
+                rows.size() <= limit ? Optional.empty() : Optional.of(cursorBehind(rows.get(limit - 1))));
+    }
+
+    static WaitingTask<byte[]> taskOf(Row row) {
+        return new WaitingTask<>(row.key(), row.due().toInstant(), row.item());
+    }
+
+    private String cursorBehind(Row row) {
+        String text = HexFormat.of().formatHex(row.id())
+                + (isByKey() ? "k" + row.key() : "t" + row.due().millis());
         return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override
     public String toString() {
-        return "TaskQuery[" + (keyPrefix != null ? "keyPrefix=" + keyPrefix : "due=" + from + ".." + until) + ", limit="
-                + limit + "]";
+        String range =
+                isByKey() ? "keyPrefix=" + selection.keyPrefix() : "due=" + selection.from() + ".." + selection.until();
+        return "TaskQuery[" + range + ", limit=" + selection.limit() + "]";
     }
 }

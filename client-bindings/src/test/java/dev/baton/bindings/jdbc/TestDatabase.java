@@ -2,6 +2,7 @@ package dev.baton.bindings.jdbc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.baton.bindings.jdbc.internal.databases.Table;
 import java.io.IOException;
 import java.io.InputStream;
 import java.sql.Connection;
@@ -23,12 +24,12 @@ import org.mariadb.jdbc.MariaDbDataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Does to a database what an administrator would: runs scripts, loads rows, and inspects tables. */
-record TestDatabase(String url) {
+public record TestDatabase(String url) {
     private static final Table PLAIN = new Table("test", "none", 0);
     private static final Set<String> NUMBER_COLUMNS =
             Set.of("nesting", "token", "used_at", "delay_millis", "created_at", "retry_at", "due_at");
 
-    DataSource source() throws SQLException {
+    public DataSource source() throws SQLException {
         if (url.startsWith("jdbc:h2:")) {
             JdbcDataSource source = new JdbcDataSource();
             source.setURL(url);
@@ -47,16 +48,16 @@ record TestDatabase(String url) {
         return new MariaDbDataSource(url);
     }
 
-    Connection connect() throws SQLException {
+    public Connection connect() throws SQLException {
         return DriverManager.getConnection(url);
     }
 
     /** Returns the database's part in the names of scripts. */
-    String dialect() {
+    public String dialect() {
         return url.split(":", -1)[1].replace("mariadb", "mysql");
     }
 
-    void execute(List<String> statements) throws SQLException {
+    public void execute(List<String> statements) throws SQLException {
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
             for (String sql : statements) {
@@ -65,17 +66,17 @@ record TestDatabase(String url) {
         }
     }
 
-    void execute(String... statements) throws SQLException {
+    public void execute(String... statements) throws SQLException {
         execute(List.of(statements));
     }
 
     /** Returns the statements of a script on the class path; {@code *} in its name stands for the dialect. */
-    List<String> script(String name) throws IOException {
+    public List<String> script(String name) throws IOException {
         return List.of(read(name.replace("*", dialect())).strip().split(";"));
     }
 
     /** Inserts the rows that a released build has written to a table. The database assigns the outbox's IDs. */
-    void load(String commit, String table) throws IOException, SQLException {
+    public void load(String commit, String table) throws IOException, SQLException {
         List<String> lines = read("/released/" + commit + "/" + table + ".csv")
                 .lines()
                 .map(line -> table.equals("baton_outbox") ? line.substring(line.indexOf(',') + 1) : line)
@@ -102,7 +103,7 @@ record TestDatabase(String url) {
     }
 
     /** Returns each row of a query as its values, separated by commas. Binary values are read as text. */
-    List<String> rows(String query) throws SQLException {
+    public List<String> rows(String query) throws SQLException {
         try (Connection connection = connect()) {
             return PLAIN.query(connection, query, row -> {
                 List<String> values = new ArrayList<>();
@@ -116,7 +117,7 @@ record TestDatabase(String url) {
     }
 
     /** Describes the columns, the indexes and the constraints of tables. */
-    List<String> describe(String... tables) throws SQLException {
+    public List<String> describe(String... tables) throws SQLException {
         List<String> facts = new ArrayList<>();
         for (String table : tables) {
             if (dialect().equals("mysql")) {

@@ -78,6 +78,8 @@ class StarterArchitectureTest {
             "dev.baton.client.cache",
             "dev.baton.client.error",
             "dev.baton.bindings.jdbc",
+            "dev.baton.bindings.jdbc.internal.databases", // exported to the starter
+            "dev.baton.bindings.jdbc.internal.fence", // exported to the starter
             "dev.baton.bindings.metrics",
             "dev.baton.client.event",
             "dev.baton.client.internal.recipe", // exported to the starter

@@ -1,22 +1,20 @@
 package dev.baton.spring.fence;
 
-import dev.baton.bindings.jdbc.AdvisoryFence;
+import dev.baton.bindings.jdbc.internal.databases.Databases;
+import dev.baton.bindings.jdbc.internal.fence.AdvisoryFence;
 import dev.baton.recipes.FencedLease;
 import dev.baton.spring.annotation.TestLease;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.jdbc.ManagedDataSource;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.DataSourceUtils;
@@ -24,10 +22,6 @@ import org.springframework.util.function.SingletonSupplier;
 
 /** Applies the {@link AdvisoryFence} to the transactions of one manager. Thread-safe. */
 final class DefaultFence extends ManagerFence {
-    /** The URLs of HSQLDB, Derby, SQLite and DuckDB, unless they name a server. */
-    private static final Pattern EMBEDDED = Pattern.compile("jdbc:(hsqldb:(?!hsql|http)|derby:(?!//)|sqlite:|duckdb:)");
-
-    private static final Set<String> WITH_SESSION_LOCKS = Set.of("MySQL", "MariaDB");
     private static final long STARTUP_WAIT_SECONDS = 10;
 
     private final DefaultFences fences;
@@ -141,18 +135,12 @@ final class DefaultFence extends ManagerFence {
 
     /** Returns false for an embedded database, which no other instance uses. */
     private boolean needsFence(Connection connection) throws SQLException {
-        DatabaseMetaData database = connection.getMetaData();
-        if (!handling.obtain().keepsConnection() && WITH_SESSION_LOCKS.contains(database.getDatabaseProductName())) {
+        if (!handling.obtain().keepsConnection() && Databases.hasSessionLocks(connection)) {
             throw new SQLFeatureNotSupportedException("the JPA provider returns its connection at the commit, before"
                     + " Baton can release the database's lock. Hibernate keeps it unless"
                     + " hibernate.connection.handling_mode is set");
         }
-        String url = String.valueOf(database.getURL());
-        if (url.startsWith("jdbc:h2:")) {
-            // The URL does not tell: with AUTO_SERVER, a second process that opens the file is a client of the first.
-            return !"0".equals(connection.getClientInfo("numServers"));
-        }
-        return !EMBEDDED.matcher(url).lookingAt();
+        return !Databases.isEmbedded(connection);
     }
 
     private void refuseIfRequired(SQLFeatureNotSupportedException problem) {

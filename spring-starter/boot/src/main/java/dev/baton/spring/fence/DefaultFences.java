@@ -1,6 +1,6 @@
 package dev.baton.spring.fence;
 
-import dev.baton.bindings.jdbc.AdvisoryFence;
+import dev.baton.bindings.jdbc.internal.fence.AdvisoryFence;
 import dev.baton.client.BatonClient;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.LeaseScope;

@@ -1,7 +1,7 @@
 package dev.baton.spring.fence;
 
-import dev.baton.bindings.jdbc.DatabaseId;
 import dev.baton.bindings.jdbc.JdbcFence;
+import dev.baton.bindings.jdbc.internal.databases.DatabaseId;
 import dev.baton.recipes.FencedLease;
 import dev.baton.spring.autoconfigure.SchemaInitialization;
 import dev.baton.spring.jdbc.RequiredTable;

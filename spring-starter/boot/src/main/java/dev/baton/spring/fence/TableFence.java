@@ -1,6 +1,7 @@
 package dev.baton.spring.fence;
 
 import dev.baton.bindings.jdbc.JdbcFence;
+import dev.baton.bindings.jdbc.internal.databases.SqlErrors;
 import dev.baton.recipes.FencedLease;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.jdbc.ManagedDataSource;
@@ -93,7 +94,7 @@ final class TableFence extends ManagerFence {
 
     @Override
     String describe(SQLException failure, String leases) {
-        if (!JdbcFence.isTimeout(failure)) {
+        if (!SqlErrors.isTimeout(failure)) {
             return super.describe(failure, leases);
         }
         return "cannot raise the fence of " + leases + " in the table " + table.schema + ": " + failure.getMessage()

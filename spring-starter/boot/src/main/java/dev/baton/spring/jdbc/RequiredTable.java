@@ -1,6 +1,8 @@
 package dev.baton.spring.jdbc;
 
 import dev.baton.bindings.jdbc.OutdatedTableException;
+import dev.baton.bindings.jdbc.internal.databases.Databases;
+import dev.baton.bindings.jdbc.internal.databases.SqlErrors;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.SchemaInitialization;
 import java.sql.Connection;
@@ -9,7 +11,6 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
@@ -21,11 +22,6 @@ import org.springframework.jdbc.core.JdbcOperations;
 /** Creates or checks the table of the fence, or those of the outbox, in one database. Thread-safe. */
 public final class RequiredTable {
     private static final Logger LOG = LoggerFactory.getLogger(RequiredTable.class);
-
-    /** The SQL states of PostgreSQL and H2 for a missing privilege. */
-    private static final Set<String> NO_PRIVILEGE = Set.of("42501", "90096");
-
-    private static final int MYSQL_NO_PRIVILEGE = 1142;
 
     private final String kind;
     private final DataSource source;
@@ -109,7 +105,7 @@ public final class RequiredTable {
         }
         boolean inMemory;
         try (Connection connection = source.getConnection()) {
-            inMemory = String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:h2:mem:");
+            inMemory = Databases.isInMemory(connection);
             commitIfManual(connection);
         }
         boolean create = initialization == SchemaInitialization.ALWAYS
@@ -143,8 +139,7 @@ public final class RequiredTable {
         }
         String script = "the script for PostgreSQL, MySQL, MariaDB or H2 to your migrations: dev/baton/bindings/jdbc/"
                 + kind + "-*.sql in baton-client-bindings.";
-        if (NO_PRIVILEGE.contains(String.valueOf(failure.getSQLState()))
-                || failure.getErrorCode() == MYSQL_NO_PRIVILEGE) {
+        if (SqlErrors.isMissingPrivilege(failure)) {
             return "Grant the application's database user SELECT, INSERT, UPDATE and DELETE on " + this
                     + ". If a table is missing, add " + script;
         }

@@ -116,7 +116,7 @@ class SharedDatabaseTest {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.list = new CopyOnWriteArrayList<>();
         log.start();
-        Logger logger = (Logger) LoggerFactory.getLogger(OutboxRelay.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(OutboxRelay.class.getPackageName());
         logger.addAppender(log);
         try {
             laptop.run(context -> assertThat(context).hasNotFailed());

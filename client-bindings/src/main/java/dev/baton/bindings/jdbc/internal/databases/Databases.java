@@ -1,0 +1,37 @@
+package dev.baton.bindings.jdbc.internal.databases;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.regex.Pattern;
+
+/** Answers the starter's questions about a database, which need not be a supported one. None of them sends a statement. */
+public final class Databases {
+    /** The URLs of HSQLDB, Derby, SQLite and DuckDB, unless they name a server. */
+    private static final Pattern EMBEDDED = Pattern.compile("jdbc:(hsqldb:(?!hsql|http)|derby:(?!//)|sqlite:|duckdb:)");
+
+    private Databases() {}
+
+    /** Returns whether a database runs in this process, and no other one uses it. */
+    public static boolean isEmbedded(Connection connection) throws SQLException {
+        String url = urlOf(connection);
+        if (url.startsWith("jdbc:h2:")) {
+            // The URL does not tell: with AUTO_SERVER, a second process that opens the file is a client of the first.
+            return "0".equals(connection.getClientInfo("numServers"));
+        }
+        return EMBEDDED.matcher(url).lookingAt();
+    }
+
+    /** Returns whether a supported database keeps its tables only in memory. */
+    public static boolean isInMemory(Connection connection) throws SQLException {
+        return urlOf(connection).startsWith("jdbc:h2:mem:");
+    }
+
+    /** Returns whether the fence's locks outlive a transaction, so that their release needs its connection. */
+    public static boolean hasSessionLocks(Connection connection) throws SQLException {
+        return Product.named(connection.getMetaData().getDatabaseProductName()) == Product.MYSQL;
+    }
+
+    private static String urlOf(Connection connection) throws SQLException {
+        return String.valueOf(connection.getMetaData().getURL());
+    }
+}

@@ -1,0 +1,168 @@
+package dev.baton.bindings.jdbc.internal.databases;
+
+import java.sql.Array;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Savepoint;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * PostgreSQL's advisory locks. They belong to one database and end with the transaction, so they work behind PgBouncer.
+ *
+ * <p>Druid's wall filter allows system functions only in a SELECT without FROM, and {@code pg_database} nowhere.
+ */
+final class PostgresLocks extends DatabaseLocks {
+    private static final Dialect DIALECT = new PostgresDialect();
+    private static final Locking EXCLUSIVE = new Locking("pg_try_advisory_xact_lock(?)");
+    private static final Locking SHARED = new Locking("pg_try_advisory_xact_lock_shared(?)");
+    private static final String GRANTED = " FROM pg_locks l JOIN pg_stat_activity a ON a.pid = l.pid"
+            + " WHERE l.locktype = 'advisory' AND l.granted AND l.objsubid = 1";
+    private static final String KEY = "(CAST(l.classid AS bigint) << 32) + CAST(l.objid AS bigint)";
+
+    PostgresLocks(Connection connection, DatabaseId database) {
+        super(connection, database);
+    }
+
+    private static String select(String locking) {
+        return "SELECT CASE WHEN " + DIALECT.serverExpression() + " = ? THEN " + locking + " END,"
+                + " CAST(date_part('epoch', clock_timestamp()) * 1000 AS bigint), pg_backend_pid()";
+    }
+
+    /** Has a parameter for each key. With an array, the server would plan the statement anew each time. */
+    private record Locking(String call, String ofOneKey) {
+        Locking(String call) {
+            this(call, select(call));
+        }
+
+        String sql(List<Long> keys) {
+            return keys.size() == 1 ? ofOneKey : select(each(keys, call, " AND "));
+        }
+    }
+
+    private Reply attemptAt(String sql, List<Long> keys) throws SQLException {
+        List<Object> parameters = new ArrayList<>(List.of(database.server()));
+        parameters.addAll(keys);
+        return attempt(sql, parameters);
+    }
+
+    @Override
+    public int slots() {
+        return 0;
+    }
+
+    @Override
+    Reply probe(long key) throws SQLException {
+        // Some compatible databases have these functions, but lock nothing.
+        String locking = "pg_try_advisory_xact_lock(?) AND pg_try_advisory_xact_lock_shared(?)"
+                + " AND EXISTS (SELECT 1 FROM pg_locks l WHERE l.locktype = 'advisory' AND " + KEY + " = ?)";
+        return apart(() -> attemptAt(select(locking), List.of(key, key, key)));
+    }
+
+    @Override
+    public Reply tryPass(List<Long> keys) throws SQLException {
+        return attemptAt(EXCLUSIVE.sql(keys), keys);
+    }
+
+    @Override
+    public void awaitPass(List<Long> keys) throws SQLException {
+        // The server ends the wait. A waiter holds up everyone who comes later, so it must not outlive its client.
+        String sql = "SELECT set_config('lock_timeout', '1s', true),"
+                + " (SELECT count(pg_advisory_xact_lock(k)) FROM unnest(CAST(? AS bigint[])) AS k)";
+        try {
+            apart(() -> queryOne(sql, List.of(array(keys)), row -> row.getLong(2)));
+        } catch (SQLException e) {
+            if (!SqlErrors.isLockTimeout(e) && !SqlErrors.isQueryTimeout(e) && !SqlErrors.isConflict(e)) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public boolean passesInTransaction() throws SQLException {
+        return queryOne("SELECT pg_is_in_recovery(), current_setting('transaction_isolation')", List.of(), row -> {
+            boolean replica = row.getBoolean(1);
+            if (!replica && !row.getString(2).startsWith("read ")) {
+                throw new SQLFeatureNotSupportedException("the transaction's database was chosen only as it began, and"
+                        + " at " + row.getString(2) + " its snapshot is older than the wait for former holders."
+                        + " Choose the database before the transaction, or use READ COMMITTED");
+            }
+            return !replica;
+        });
+    }
+
+    @Override
+    public Reply tryShare(List<Lock> locks) throws SQLException {
+        List<Long> keys = keysOf(locks);
+        return attemptAt(SHARED.sql(keys), keys);
+    }
+
+    @Override
+    public void release(List<Lock> locks) {}
+
+    @Override
+    public List<Blocker> blockersOfPass(List<Long> keys) throws SQLException {
+        return blockers(keys, "");
+    }
+
+    @Override
+    public List<Blocker> blockersOfShare(List<Lock> locks) throws SQLException {
+        return blockers(keysOf(locks), " AND l.mode = 'ExclusiveLock'");
+    }
+
+    private List<Blocker> blockers(List<Long> keys, String mode) throws SQLException {
+        // A transaction would otherwise see the sessions as they were at its first look.
+        String settings =
+                "SELECT current_database(), current_setting('synchronous_standby_names'), pg_stat_clear_snapshot()";
+        List<String> found = queryOne(settings, List.of(), row -> List.of(row.getString(1), row.getString(2)));
+        boolean hasStandby = !found.get(1).isEmpty();
+        String sql = "SELECT DISTINCT l.pid, l.virtualtransaction, a.usename, a.state, a.wait_event" + GRANTED
+                + " AND a.datname = ? AND " + KEY + " = ANY(CAST(? AS bigint[]))" + mode;
+        return query(sql, List.of(found.get(0), array(keys)), row -> {
+            boolean hidden = row.getString(4) == null;
+            boolean committing = "SyncRep".equals(row.getString(5));
+            String state = hidden
+                    ? "whose state is hidden without pg_read_all_stats"
+                    : committing ? "whose COMMIT waits for a standby" : row.getString(4);
+            String description = "pid " + row.getLong(1) + " (user " + row.getString(3) + ", " + state + ")";
+            return new Blocker(row.getLong(1), row.getString(2), description, committing || (hidden && hasStandby));
+        });
+    }
+
+    /** Needs no precaution, because {@link #end} recognizes the very transaction that was listed. */
+    @Override
+    public void whileEnding(List<Long> keys, SqlAction action) throws SQLException {
+        action.run();
+    }
+
+    @Override
+    public boolean end(Blocker blocker) throws SQLException {
+        String sql = "SELECT pg_terminate_backend(l.pid)" + GRANTED
+                + " AND l.pid = ? AND l.virtualtransaction = ? AND COALESCE(a.wait_event, '') <> 'SyncRep' LIMIT 1";
+        return apart(() -> query(sql, List.of(blocker.session(), blocker.mark()), row -> row.getBoolean(1)))
+                .contains(true);
+    }
+
+    @Override
+    public String grantToEnd() {
+        return "pg_signal_backend and pg_read_all_stats to this connection's user, or to the role that it sets";
+    }
+
+    @Override
+    public <T> T apart(Step<T> step) throws SQLException {
+        if (connection.getAutoCommit()) {
+            return step.run();
+        }
+        Savepoint before = connection.setSavepoint();
+        try {
+            return step.run();
+        } finally {
+            connection.rollback(before);
+        }
+    }
+
+    private Array array(List<Long> keys) throws SQLException {
+        return connection.createArrayOf("int8", keys.toArray(Long[]::new));
+    }
+}
