@@ -35,7 +35,9 @@ import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.node.NodeValue;
 import dev.baton.recipes.node.PersistentNode;
 import dev.baton.recipes.queue.DeadLetter;
+import dev.baton.recipes.queue.FailedItem;
 import dev.baton.recipes.queue.QueueOrder;
+import dev.baton.recipes.queue.RetryingItem;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
@@ -44,9 +46,11 @@ import dev.baton.recipes.scheduler.DistributedScheduler;
 import dev.baton.recipes.scheduler.JobControl;
 import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.JobOutcome;
+import dev.baton.recipes.scheduler.JobPauseEvent;
 import dev.baton.recipes.scheduler.JobRun;
 import dev.baton.recipes.scheduler.JobSpec;
 import dev.baton.recipes.scheduler.JobStatus;
+import dev.baton.recipes.scheduler.MisfirePolicy;
 import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
@@ -56,47 +60,64 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /**
- * Opens the znodes that a released build wrote. If one of these tests fails, an upgrade loses data, or the instances of
+ * Opens the znodes that released builds wrote. If one of these tests fails, an upgrade loses data, or the instances of
  * a rolling deployment no longer exclude each other.
  */
 class ReleasedZnodesIT extends RecipeSuite {
-    private static final String SAMPLE = "/released/47ee8a3e1/znodes.txt";
+    /** The sample that has every recipe. */
+    private static final String ALL_RECIPES = "47ee8a3e1";
+
+    /** The sample that adds task keys, pauses and stack traces. */
+    private static final String WITH_DETAILS = "897a96352";
+
+    private static final String TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+    private static final String PROCESS = "h1:5284";
+    private static final Pattern ZXID_IN_NAME = Pattern.compile("(?<=~)\\w+(?=~)");
 
     private BatonClient client;
 
-    /** Creates the znodes whose paths have one of the prefixes. Another session owns the ephemeral ones. */
     private void load(BackEnd on, String... prefixes) throws IOException {
+        load(ALL_RECIPES, on, prefixes);
+    }
+
+    /** Creates the znodes whose paths have one of the prefixes. Another session owns the ephemeral ones. */
+    private void load(String commit, BackEnd on, String... prefixes) throws IOException {
         client = client(on);
-        Map<Long, Long> zxids = new HashMap<>();
+        Map<String, String> zxids = new HashMap<>();
         List<String> lines;
-        try (InputStream in = ReleasedZnodesIT.class.getResourceAsStream(SAMPLE)) {
+        try (InputStream in = ReleasedZnodesIT.class.getResourceAsStream("/released/" + commit + "/znodes.txt")) {
             lines = text(in.readAllBytes()).lines().toList();
         }
         for (String line : lines) {
             if (Stream.of(prefixes).anyMatch(line::startsWith)) {
                 String[] fields = (line + "\t").split("\t", -1);
                 // The name of an item's note contains the creation zxid of its queue, which differs on this server.
-                String name = fields[0];
-                for (var zxid : zxids.entrySet()) {
-                    name = name.replace(Long.toString(zxid.getKey(), 36), Long.toString(zxid.getValue(), 36));
-                }
+                String name = ZXID_IN_NAME
+                        .matcher(fields[0])
+                        .replaceAll(zxid -> zxids.getOrDefault(zxid.group(), zxid.group()));
                 byte[] data = URLDecoder.decode(fields[3], StandardCharsets.ISO_8859_1)
                         .getBytes(StandardCharsets.ISO_8859_1);
                 CreateOptions mode = CreateOptions.of(CreateMode.valueOf(fields[1]));
                 continueSequence(on, path + name);
                 var created = observer(on).create(path + name, data, mode.withParents());
-                zxids.put(Long.parseLong(fields[2]), created.stat().czxid());
+                zxids.put(
+                        Long.toString(Long.parseLong(fields[2]), 36),
+                        Long.toString(created.stat().czxid(), 36));
             }
         }
         client.sync(path);
@@ -295,6 +316,19 @@ class ReleasedZnodesIT extends RecipeSuite {
                 .containsExactly(tuple("10.0.0.4", InstanceState.DRAINING));
     }
 
+    @ParameterizedTest
+    @OnBackEnds(slow = true, simulated = false)
+    void aServiceInstanceThatNamesItsProcess(BackEnd on) throws Exception {
+        load(WITH_DETAILS, on, "/services");
+
+        assertThat(ServiceDiscovery.on(client, path + "/services").queryForInstances("orders"))
+                .extracting(
+                        ServiceInstance::id,
+                        ServiceInstance::state,
+                        instance -> instance.uri().toString())
+                .containsExactly(tuple("a", InstanceState.UP, "http://10.0.0.1:80"));
+    }
+
     private WorkQueue<String> queue(String name, WorkQueueOptions<? super String> options) {
         return closing(WorkQueue.on(client, path + "/queues/" + name, DataCodec.utf8(), options));
     }
@@ -311,7 +345,7 @@ class ReleasedZnodesIT extends RecipeSuite {
         WorkQueue<String> plain = queue("plain", WorkQueueOptions.DEFAULT);
         WorkItem<String> item = plain.take(LIMIT);
         assertThat(item.value()).isEqualTo("now");
-        assertThat(item.traceContext()).contains("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01");
+        assertThat(item.traceContext()).contains(TRACE);
         assertThat(plain.poll()).isEmpty();
         assertThat(plain.status().delayed()).isOne();
 
@@ -368,6 +402,85 @@ class ReleasedZnodesIT extends RecipeSuite {
                 .containsExactlyInAnyOrder(tuple("moved", 1), tuple("parked", 1));
     }
 
+    @ParameterizedTest
+    @OnBackEnds(slow = true, simulated = false)
+    void tasksKeepTheirKeysAndQueuesTheirPauses(BackEnd on) throws Exception {
+        load(WITH_DETAILS, on, "/queues/tasks", "/queues/paused");
+
+        WorkQueue<String> tasks = queue("tasks", WorkQueueOptions.DEFAULT);
+        assertThat(List.of(tasks.take(LIMIT), tasks.take(LIMIT)))
+                .extracting(WorkItem::value, WorkItem::key, WorkItem::traceContext)
+                .containsExactly(
+                        tuple("traced", Optional.of("order-1"), Optional.of(TRACE)),
+                        tuple("untraced", Optional.of("Grüße 2"), Optional.empty()));
+
+        WorkQueue<String> paused = queue("paused", WorkQueueOptions.DEFAULT);
+        assertThat(paused.status().paused()).isTrue();
+        assertThat(paused.poll()).isEmpty();
+        assertThat(paused.resume()).isTrue();
+        assertThat(paused.take(LIMIT).value()).isEqualTo("waits");
+    }
+
+    private static String error(String message) {
+        return "java.io.IOException: refused; wrapped by java.lang.IllegalStateException: " + message;
+    }
+
+    /** Asserts the details of an exception that the sample's program has thrown in the given line. */
+    private static void assertFailure(FailedItem<String> item, String message, int line) {
+        assertThat(item.attempts()).isOne();
+        assertThat(item.lastError()).isEqualTo(error(message));
+        assertThat(item.instance()).isEqualTo(PROCESS);
+        assertThat(item.stackTrace().lines())
+                .containsExactly(
+                        "java.io.IOException: refused",
+                        "  at com.example.shop.Shop.failure(Shop.java:17)",
+                        "  at com.example.shop.Shop.main(Shop.java:" + line + ")",
+                        "Wrapped by: java.lang.IllegalStateException: " + message,
+                        "  at com.example.shop.Shop.failure(Shop.java:17)");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(slow = true, simulated = false)
+    void retriesKeepTheirFailures(BackEnd on) throws Exception {
+        load(WITH_DETAILS, on, "/queues/backoff", "/queues/retried");
+
+        RetryingItem<String> running =
+                queue("retried", WorkQueueOptions.DEFAULT).retryingItems().getFirst();
+        assertFailure(running, "once", 31);
+        assertThat(running.key()).contains("order-4");
+        assertThat(running.failingSince()).isEqualTo(at(1799520458105L));
+        assertThat(running.nextAttempt()).isEmpty();
+
+        WorkQueue<String> backoff = queue("backoff", WorkQueueOptions.DEFAULT);
+        RetryingItem<String> waiting = backoff.retryingItems().getFirst();
+        assertFailure(waiting, "boom", 28);
+        assertThat(waiting.nextAttempt()).contains(at(Long.parseLong("xzlrb6ly", 36)));
+        assertThat(backoff.status().failingSince()).contains(at(1799520458037L));
+        assertThat(backoff.retryNow()).isOne();
+        assertThat(backoff.take(LIMIT))
+                .extracting(WorkItem::value, WorkItem::key, WorkItem::attempt)
+                .containsExactly("waits", Optional.of("order-3"), 2);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(slow = true, simulated = false)
+    void deadLettersKeepTheirFailuresAndKeys(BackEnd on) throws Exception {
+        load(WITH_DETAILS, on, "/queues/dead");
+        WorkQueue<String> queue = queue("dead", WorkQueueOptions.DEFAULT);
+
+        Map<String, DeadLetter<String>> letters = queue.deadLetters().stream()
+                .collect(Collectors.toMap(letter -> letter.key().orElseThrow(), letter -> letter));
+        assertThat(letters).containsOnlyKeys("order-5", "order-6");
+        assertFailure(letters.get("order-5"), "first", 35);
+        assertFailure(letters.get("order-6"), "second", 36);
+        assertThat(queue.requeueDeadLetters()).isEqualTo(2);
+        assertThat(List.of(queue.take(LIMIT), queue.take(LIMIT)))
+                .extracting(WorkItem::value, WorkItem::key, WorkItem::traceContext)
+                .containsExactlyInAnyOrder(
+                        tuple("moved", Optional.of("order-5"), Optional.of(TRACE)),
+                        tuple("parked", Optional.of("order-6"), Optional.empty()));
+    }
+
     private static Instant at(long millis) {
         return Instant.ofEpochMilli(millis);
     }
@@ -411,6 +524,55 @@ class ReleasedZnodesIT extends RecipeSuite {
                         "old",
                         950584319687000217L,
                         "java.lang.IllegalStateException: down");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(slow = true, simulated = false)
+    void jobsKeepTheirStackTracesAndPauses(BackEnd on) throws Exception {
+        load(WITH_DETAILS, on, "/jobs", "/limited/import");
+        JobInspector inspector = JobInspector.on(client);
+        JobControl report = inspector.job(path + "/jobs/report");
+
+        JobStatus status = report.status();
+        assertThat(status.pauseHistory())
+                .extracting(JobPauseEvent::time, JobPauseEvent::paused)
+                .containsExactly(
+                        tuple(at(1799520459309L), true),
+                        tuple(at(1799520459089L), false),
+                        tuple(at(1799520458864L), true));
+        assertThat(status.history())
+                .extracting(JobRun::outcome, JobRun::isCancelled, JobRun::instance, JobRun::message)
+                .containsExactly(
+                        tuple(JobOutcome.FAILED, true, PROCESS, "the run was cancelled"),
+                        tuple(JobOutcome.FAILED, false, PROCESS, error("boom")));
+        assertThat(status.history().getLast().stackTrace())
+                .startsWith("java.io.IOException: refused\n  at com.example.shop.Shop.failure(Shop.java:17)\n")
+                .contains("\nWrapped by: java.lang.IllegalStateException: boom\n");
+
+        JobStatus rewritten = report.resume();
+        assertThat(rewritten.history()).isEqualTo(status.history());
+        assertThat(rewritten.pauseHistory()).hasSize(4).containsSequence(status.pauseHistory());
+
+        assertThat(inspector.job(path + "/limited/import").status().running())
+                .map(JobRun::instance)
+                .contains(PROCESS);
+    }
+
+    /** The run is 75 seconds late, but an instance has recorded that it waited for a permit during the first 30. */
+    @ParameterizedTest
+    @OnBackEnds(slow = true, simulated = false)
+    void aRunThatHasWaitedForAPermitIsNotMissed(BackEnd on) throws Exception {
+        load(WITH_DETAILS, on, "/limited/digest");
+        Instant due = Instant.parse("2027-01-09T18:47:42Z");
+
+        ScheduledJob job = closing(DistributedScheduler.on(client, path + "/limited", "new")
+                .withClock(InstantSource.fixed(due.plusSeconds(75)))
+                .schedule(
+                        JobSpec.of("digest", "42 47 18 * * *", ZoneId.of("UTC")).withMisfire(MisfirePolicy.SKIP),
+                        run -> {}));
+
+        await().atMost(LIMIT).until(() -> job.status().lastRun().isPresent());
+        assertThat(job.history()).extracting(JobRun::due, JobRun::outcome).containsExactly(tuple(due, JobOutcome.DONE));
     }
 
     /** Otherwise an upgrade would look like a new schedule, which drops the runs that are due. */
