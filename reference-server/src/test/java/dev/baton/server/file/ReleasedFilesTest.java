@@ -31,11 +31,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Opens the files that a released build wrote. */
+/** Opens the files that released builds wrote. */
 class ReleasedFilesTest {
     private static final Path SAMPLES = Path.of("src/test/resources/released/47ee8a3e1");
     private static final Path BACKUP = SAMPLES.resolve("backup.zip");
     private static final Instant BACKUP_TIME = Instant.parse("2027-01-05T15:12:06.811725333Z");
+    private static final Path NUMBERED_BACKUP =
+            SAMPLES.resolveSibling("897a96352").resolve("backup.zip");
+    private static final Instant NUMBERED_BACKUP_TIME = Instant.parse("2027-01-09T18:46:32.219560627Z");
     private static final long LAST_ZXID = 0x100000015L;
     private static final String MEMBERS = """
             server.1=127.0.0.1:29281:29381:participant
@@ -120,23 +123,31 @@ class ReleasedFilesTest {
     }
 
     @Test
-    void theBackupIsListedAndVerified() throws IOException {
+    void aBackupWithoutAFormatNumberIsListedAndVerified() throws IOException {
+        assertIsListedAndVerified(BACKUP, BACKUP_TIME);
+    }
+
+    @Test
+    void aBackupWithAFormatNumberIsListedAndVerified() throws IOException {
+        assertIsListedAndVerified(NUMBERED_BACKUP, NUMBERED_BACKUP_TIME);
+    }
+
+    private static void assertIsListedAndVerified(Path backup, Instant time) throws IOException {
         Map<String, String> checksums = Map.of(
                 "version-2/log.100000001", "0f7a2b80f45e9c873d54cd242a777ea4b3702c90e92bffc7cc979bb8c64e8a82",
                 "version-2/snapshot.0", "21556c15a1f93d1b9013fcf07f6608a5899c85f40798e30d2099b8a7962a5b74");
-        Manifest manifest =
-                new Manifest(BACKUP_TIME, 0, LAST_ZXID, "2623df1469656e2b", MEMBERS, new TreeMap<>(checksums));
+        Manifest manifest = new Manifest(time, 0, LAST_ZXID, "2623df1469656e2b", MEMBERS, new TreeMap<>(checksums));
 
-        assertThat(Backup.list(SAMPLES)).containsExactly(new Backup(BACKUP, manifest));
-        assertHasAllZnodes(Backup.verify(BACKUP, ProgressListener.NONE));
+        assertThat(Backup.list(backup.getParent())).containsExactly(new Backup(backup, manifest));
+        assertHasAllZnodes(Backup.verify(backup, ProgressListener.NONE));
     }
 
     /** The manifests contain checksums, so this also compares the other files in the backups. */
     @Test
-    void aNewBackupDiffersOnlyInItsFormatNumber() throws IOException {
-        Backup saved = Backup.save(dir, null, dir.resolve("new.zip"), BACKUP_TIME, ProgressListener.NONE);
+    void aBackupIsWrittenAsBefore() throws IOException {
+        Backup saved = Backup.save(dir, null, dir.resolve("new.zip"), NUMBERED_BACKUP_TIME, ProgressListener.NONE);
 
-        assertThat(manifestOf(saved.file())).isEqualTo("format=1\n" + manifestOf(BACKUP));
+        assertThat(manifestOf(saved.file())).isEqualTo(manifestOf(NUMBERED_BACKUP));
     }
 
     private static String manifestOf(Path backup) throws IOException {

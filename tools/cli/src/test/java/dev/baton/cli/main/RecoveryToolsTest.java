@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecoveryToolsTest {
     private static final CreateOptions SEQUENTIAL = CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL);
     private static final CreateOptions EPHEMERAL = CreateOptions.of(CreateMode.EPHEMERAL);
-    private static final Path RELEASED = Path.of("src/test/resources/released/47ee8a3e1");
+    private static final Path RELEASED = Path.of("src/test/resources/released");
     private static final String WITH_HTTP = "admin.enableServer=true\nadmin.serverPort=0\n";
 
     @TempDir
@@ -301,10 +301,18 @@ class RecoveryToolsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"export.ndjson", "at-export.ndjson"})
+    @ValueSource(
+            strings = {
+                "47ee8a3e1/export.ndjson",
+                "47ee8a3e1/at-export.ndjson",
+                "897a96352/export.ndjson",
+                "897a96352/at-export.ndjson"
+            })
     void anExportOfAReleasedBuildIsImportedAndWrittenAsBefore(String name) throws InterruptedException, IOException {
         start("secured", "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=");
-        String released = Files.readString(Files.copy(RELEASED.resolve(name), dir.resolve("export")));
+        Files.copy(RELEASED.resolve(name), dir.resolve("export"));
+        String latest = Files.readString(
+                RELEASED.resolve("897a96352").resolve(Path.of(name).getFileName()));
 
         run(0, "import DIR/export --auth digest:super:secret");
 
@@ -313,9 +321,7 @@ class RecoveryToolsTest {
         assertThat(SequenceCounter.of(client.exists("/log").orElseThrow())).isGreaterThanOrEqualTo(5);
         // Only this command shows containers and TTLs. An import may leave a counter higher than it was.
         String written = run(0, "at " + now() + " export /log --from DIR/secured -o ndjson");
-        assertThat(written.replaceFirst("\"sequence\":\\d+", "\"sequence\":5"))
-                .isEqualToNormalizingNewlines(released.replaceFirst("}", ",\"format\":1}")
-                        .replace("{\"complete\":true", "{\"complete\":true,\"sample\":\"\u00e9\""));
+        assertThat(written.replaceFirst("\"sequence\":\\d+", "\"sequence\":5")).isEqualToNormalizingNewlines(latest);
     }
 
     @ParameterizedTest
