@@ -23,12 +23,20 @@ import java.util.stream.Stream;
 public final class DatabaseServer implements AutoCloseable {
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
-    private final Process process;
+    private final List<String> command;
     private final String url;
+    private final Path log;
+    private Process process;
 
-    private DatabaseServer(Process process, String url, Path log) throws IOException {
-        this.process = process;
+    private DatabaseServer(List<String> command, String url, Path log) throws IOException {
+        this.command = command;
         this.url = url;
+        this.log = log;
+        start();
+    }
+
+    private void start() throws IOException {
+        process = run(log, command);
         try {
             await().atMost(Duration.ofMinutes(2))
                     .failFast(() -> !process.isAlive())
@@ -77,18 +85,119 @@ public final class DatabaseServer implements AutoCloseable {
         if (init.waitFor() != 0) {
             throw new IllegalStateException("initdb failed: " + Files.readString(log));
         }
+        return startPostgres(initdb.resolveSibling("postgres"), dir, durable);
+    }
+
+    private static DatabaseServer startPostgres(Path postgres, Path dir, boolean durable) throws IOException {
         try (PortReservation reservation = PortReservation.open()) {
             int port = reservation.port();
-            Process server = run(
-                    log,
-                    unprivileged(
-                            initdb.resolveSibling("postgres"),
-                            "-D" + dir.resolve("data"),
-                            "--port=" + port,
-                            "--listen_addresses=127.0.0.1",
-                            "--unix_socket_directories=",
-                            "--fsync=" + durable));
-            return new DatabaseServer(server, "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=test", log);
+            List<String> command = unprivileged(
+                    postgres,
+                    "-D" + dir.resolve("data"),
+                    "--port=" + port,
+                    "--listen_addresses=127.0.0.1",
+                    "--unix_socket_directories=",
+                    "--fsync=" + durable);
+            return new DatabaseServer(command, postgresUrl(port), dir.resolve("log"));
+        }
+    }
+
+    private static String postgresUrl(int port) {
+        return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=test";
+    }
+
+    private static int portOf(String url) {
+        return URI.create(url.substring("jdbc:".length())).getPort();
+    }
+
+    /** Starts a streaming standby of a PostgreSQL server. */
+    public static DatabaseServer startStandby(Path dir, String primaryUrl) throws IOException, InterruptedException {
+        Path bin = realPath(find("initdb")).getParent();
+        Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxrwxrwx"));
+        Path log = dir.resolve("log");
+        List<String> copy = unprivileged(
+                bin.resolve("pg_basebackup"),
+                "--dbname=" + primaryUrl.substring("jdbc:".length()),
+                "--pgdata=" + dir.resolve("data"),
+                "--write-recovery-conf",
+                "--no-sync",
+                "--checkpoint=fast");
+        if (run(log, copy).waitFor() != 0) {
+            throw new IllegalStateException("pg_basebackup failed: " + Files.readString(log));
+        }
+        return startPostgres(bin.resolve("postgres"), dir, /* durable= */ false);
+    }
+
+    /** Starts PgBouncer in transaction mode. */
+    public static DatabaseServer startPgBouncer(Path dir, String serverUrl) throws IOException {
+        Path pgbouncer = find("pgbouncer");
+        Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxrwxrwx"));
+        try (PortReservation reservation = PortReservation.open()) {
+            Path settings = Files.writeString(
+                    dir.resolve("pgbouncer.ini"), """
+                    [databases]
+                    postgres = host=127.0.0.1 port=%s user=test
+                    [pgbouncer]
+                    listen_addr = 127.0.0.1
+                    listen_port = %s
+                    unix_socket_dir =
+                    auth_type = any
+                    pool_mode = transaction
+                    server_login_retry = 1
+                    ignore_startup_parameters = extra_float_digits
+                    """.formatted(portOf(serverUrl), reservation.port()));
+            String url = postgresUrl(reservation.port()) + "&prepareThreshold=0";
+            return new DatabaseServer(unprivileged(pgbouncer, settings.toString()), url, dir.resolve("log"));
+        }
+    }
+
+    /** Starts Pgpool-II. If it has a standby, every session sends its reads there. */
+    public static DatabaseServer startPgpool(Path dir, List<String> serverUrls, String... settings) throws IOException {
+        Path pgpool = find("pgpool");
+        try (PortReservation reservation = PortReservation.open()) {
+            List<String> lines = new ArrayList<>(List.of(
+                    "backend_clustering_mode = 'streaming_replication'",
+                    "listen_addresses = '127.0.0.1'",
+                    "port = " + reservation.port(),
+                    "pcp_listen_addresses = ''",
+                    "pid_file_name = '" + dir.resolve("pid") + "'",
+                    "pool_passwd = ''",
+                    "num_init_children = 8",
+                    "sr_check_user = 'test'"));
+            Stream.of("socket_dir", "unix_socket_directories", "pcp_socket_dir", "wd_ipc_socket_dir", "logdir")
+                    .forEach(name -> lines.add(name + " = '" + dir + "'"));
+            for (int i = 0; i < serverUrls.size(); i++) {
+                lines.add("backend_hostname" + i + " = '127.0.0.1'");
+                lines.add("backend_port" + i + " = " + portOf(serverUrls.get(i)));
+                lines.add("backend_weight" + i + " = " + (i == serverUrls.size() - 1 ? 1 : 0));
+            }
+            lines.addAll(List.of(settings));
+            List<String> command = List.of(
+                    pgpool.toString(),
+                    "--dont-detach",
+                    "--config-file=" + Files.write(dir.resolve("pgpool.conf"), lines),
+                    "--pcp-file=" + Files.createFile(dir.resolve("pcp.conf")));
+            return new DatabaseServer(command, postgresUrl(reservation.port()), dir.resolve("log"));
+        }
+    }
+
+    /** Starts MariaDB as the first member of a Galera cluster. */
+    public static DatabaseServer startGalera(Path dir) throws IOException {
+        Path provider = Path.of("/usr/lib/galera/libgalera_smm.so");
+        if (!Files.exists(provider)) {
+            abort("Galera is not installed");
+        }
+        Files.createDirectories(dir.resolve("data/mysql"));
+        try (PortReservation reservation = PortReservation.open()) {
+            int port = reservation.port();
+            return startMariaDb(
+                    dir,
+                    "--wsrep-on=ON",
+                    "--wsrep-provider=" + provider,
+                    "--wsrep-cluster-address=gcomm://",
+                    "--wsrep-node-address=127.0.0.1",
+                    "--wsrep-provider-options=gcache.size=1M;gmcast.listen_addr=tcp://127.0.0.1:" + port,
+                    "--binlog-format=ROW");
         }
     }
 
@@ -107,9 +216,8 @@ public final class DatabaseServer implements AutoCloseable {
                     "--innodb-stats-persistent=0",
                     "--innodb-log-file-size=8M"));
             command.addAll(List.of(options));
-            Process server = run(log, command);
             return new DatabaseServer(
-                    server, "jdbc:mariadb://127.0.0.1:" + port + "/shop?user=test&sslMode=disable", log);
+                    command, "jdbc:mariadb://127.0.0.1:" + port + "/shop?user=test&sslMode=disable", log);
         }
     }
 
@@ -121,10 +229,9 @@ public final class DatabaseServer implements AutoCloseable {
         }
         try (PortReservation reservation = PortReservation.open()) {
             int port = reservation.port();
-            Process server =
-                    run(log, mySqlCommand(mysqld, dir, "--port=" + port, "--loose-mysqlx=0", "--skip-log-bin"));
+            List<String> command = mySqlCommand(mysqld, dir, "--port=" + port, "--loose-mysqlx=0", "--skip-log-bin");
             String url = "jdbc:mysql://127.0.0.1:" + port + "/shop?user=root&createDatabaseIfNotExist=true";
-            return new DatabaseServer(server, url, log);
+            return new DatabaseServer(command, url, log);
         }
     }
 
@@ -133,8 +240,8 @@ public final class DatabaseServer implements AutoCloseable {
         Path log = dir.resolve("log");
         try (PortReservation reservation = PortReservation.open()) {
             String port = Integer.toString(reservation.port());
-            Process server = run(log, List.of(redis.toString(), "--port", port, "--bind", "127.0.0.1"));
-            return new DatabaseServer(server, "redis://127.0.0.1:" + port, log);
+            List<String> command = List.of(redis.toString(), "--port", port, "--bind", "127.0.0.1");
+            return new DatabaseServer(command, "redis://127.0.0.1:" + port, log);
         }
     }
 
@@ -184,6 +291,13 @@ public final class DatabaseServer implements AutoCloseable {
 
     public String url() {
         return url;
+    }
+
+    /** Restarts PostgreSQL without waiting for its connections. */
+    public void restart() throws IOException {
+        run(log, List.of("sh", "-c", "kill -INT " + process.pid()));
+        process.onExit().join();
+        start();
     }
 
     /** Stops the server. PostgreSQL waits until all connections are closed. */

@@ -87,6 +87,12 @@ abstract class AdvisoryFenceSuite {
     /** Returns the statement that limits this session's statements to a fraction of a second. */
     abstract String limitStatements();
 
+    /** Returns a query that takes a minute. */
+    abstract String longQuery();
+
+    /** Returns the query for the number of sessions that have been in their current state for two seconds. */
+    abstract String countOldStates(String session);
+
     @BeforeAll
     void rememberDirectory(@TempDir Path dir) {
         directory = dir;
@@ -397,6 +403,115 @@ abstract class AdvisoryFenceSuite {
         assertThatNoLockIsHeld();
     }
 
+    /** Begins a transaction, and returns once the database has shown it in one state for two seconds. */
+    Open aged(Connection connection, Lease lease, boolean inQuery) throws SQLException {
+        String session = sessionOf(connection);
+        Open open = begin(patient, connection, lease);
+        if (inQuery) {
+            inBackground(() -> catchThrowable(() -> execute(connection, longQuery())));
+        }
+        await().atMost(LONG).until(() -> database.rows(countOldStates(session)).equals(List.of("1")));
+        return open;
+    }
+
+    /** Makes one attempt, with a session timeout of two seconds. An interrupt ends the wait, as a job's timeout does. */
+    Throwable passBriefly(Connection connection, Lease lease, boolean endsSessions) {
+        AdvisoryFence fence = new AdvisoryFence(() -> Duration.ofSeconds(2), LONG, endsSessions);
+        lease.aroundConfirm = Thread.currentThread()::interrupt;
+        Throwable failure = catchThrowable(() -> fence.pass(connection, List.of(lease)));
+        boolean unused = Thread.interrupted();
+        return failure;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSessionThatHasBeenIdleForASessionTimeoutIsEndedWithoutAWait(boolean autoCommit) throws SQLException {
+        Open dead = aged(connect(), new Lease(), /* inQuery= */ false);
+        Connection connection = connect();
+        connection.setAutoCommit(autoCommit);
+
+        passBriefly(connection, new Lease(), /* endsSessions= */ true);
+
+        assertThatNoLockIsHeld();
+        assertThatThrownBy(dead::commit).isInstanceOf(SQLException.class);
+    }
+
+    @Test
+    void aFormerHolderInALongQueryIsNotEndedEarly() throws SQLException {
+        Connection busy = connect();
+        String session = sessionOf(busy);
+        aged(busy, new Lease(), /* inQuery= */ true);
+
+        assertThat(passBriefly(connect(), new Lease(), /* endsSessions= */ true))
+                .hasMessageContaining("interrupted");
+
+        assertThat(database.rows(countOldStates(session))).containsExactly("1");
+        impatient.pass(connect(), List.of(new Lease()));
+    }
+
+    @Test
+    void aFormerHolderThatHasJustSentAStatementIsNotEndedEarly() throws SQLException {
+        Open former = aged(connect(), new Lease(), /* inQuery= */ false);
+        Connection connection = connect();
+        Lease lease = new Lease();
+
+        Throwable failure =
+                passBriefly(observed(connection, () -> execute(former.connection(), "SELECT 1")), lease, true);
+
+        assertThat(failure).hasMessageContaining("interrupted");
+        former.commit();
+    }
+
+    @Test
+    void anIdleHolderIsEndedNeitherByItsPredecessorNorByAFenceThatEndsNoSessions() throws SQLException {
+        Lease replaced = new Lease();
+        Open rightful = aged(connect(), new Lease(), /* inQuery= */ false);
+
+        assertThat(passBriefly(connect(), replaced, /* endsSessions= */ true)).isInstanceOf(LockLostException.class);
+        assertThat(passBriefly(connect(), new Lease(), /* endsSessions= */ false))
+                .hasMessageContaining("interrupted");
+
+        rightful.commit();
+    }
+
+    @Test
+    void anIdleHolderIsNotEndedByAPredecessorThatTheEnsembleHasConfirmedBefore() throws Exception {
+        Connection pooled = connect();
+        Open first = begin(patient, pooled, new Lease());
+        Lease paused = new Lease();
+        List<Open> rightful = new ArrayList<>();
+        AtomicInteger points = new AtomicInteger();
+        paused.aroundConfirm = () -> {
+            if (points.incrementAndGet() == 2) { // after the answer
+                first.commit();
+                rightful.add(aged(pooled, new Lease(), /* inQuery= */ false));
+            }
+        };
+        AdvisoryFence fence = new AdvisoryFence(() -> Duration.ofSeconds(2), LONG, true);
+
+        assertThatThrownBy(() -> fence.pass(connect(), List.of(paused))).isInstanceOf(LockLostException.class);
+
+        rightful.get(0).commit();
+    }
+
+    /** Replaces each statement of a connection that has a text with a failure. */
+    static Connection failing(Connection connection, String text, SQLException failure) {
+        return (Connection) Proxy.newProxyInstance(
+                AdvisoryFenceSuite.class.getClassLoader(),
+                new Class<?>[] {Connection.class},
+                (proxy, method, arguments) -> {
+                    if (method.getName().equals("prepareStatement")
+                            && arguments[0].toString().contains(text)) {
+                        throw failure;
+                    }
+                    try {
+                        return method.invoke(connection, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
     @Test
     void aMereWaiterIsSpared() throws Exception {
         begin(patient, connect(), new Lease());
@@ -508,16 +623,19 @@ abstract class AdvisoryFenceSuite {
         }
     }
 
-    @Test
-    void anInterruptEndsTheWait() throws Exception {
-        Open former = begin(patient, connect(), new Lease());
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anInterruptEndsTheWaitAndNamesTheBlocker(boolean virtual) throws Exception {
+        Connection blocker = connect();
+        String session = sessionOf(blocker);
+        Open former = begin(patient, blocker, new Lease());
         Connection connection = connect();
         FutureTask<Boolean> successor = new FutureTask<>(() -> {
-            assertThatThrownBy(() -> begin(patient, connection, new Lease())).hasMessageContaining("interrupted");
+            assertThatThrownBy(() -> begin(patient, connection, new Lease()))
+                    .hasMessageContainingAll("interrupted", " " + session + " (user");
             return Thread.interrupted();
         });
-        Thread thread = new Thread(successor);
-        thread.start();
+        Thread thread = (virtual ? Thread.ofVirtual() : Thread.ofPlatform()).start(successor);
         awaitWaiter();
 
         thread.interrupt();

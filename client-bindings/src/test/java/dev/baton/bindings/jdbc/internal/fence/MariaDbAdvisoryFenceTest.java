@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.baton.bindings.jdbc.TestDatabase;
 import dev.baton.testing.harness.DatabaseServer;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLFeatureNotSupportedException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class MariaDbAdvisoryFenceTest extends NamedLocksSuite {
     @Override
@@ -25,5 +27,17 @@ class MariaDbAdvisoryFenceTest extends NamedLocksSuite {
         assertThatThrownBy(() -> begin(patient, connect(replaying), new Lease()))
                 .isInstanceOf(SQLFeatureNotSupportedException.class)
                 .hasMessageContaining("transactionReplay");
+    }
+
+    @Test
+    void aGaleraClusterIsRefused(@TempDir Path dir) throws Exception {
+        try (DatabaseServer galera = DatabaseServer.startGalera(dir)) {
+            Connection connection = connect(new TestDatabase(galera.url()));
+            assertThatThrownBy(() -> patient.check(connection, () -> true))
+                    .isInstanceOf(SQLFeatureNotSupportedException.class)
+                    .hasMessageContainingAll("Galera", "table");
+            assertThatThrownBy(() -> begin(patient, connection, new Lease()))
+                    .isInstanceOf(SQLFeatureNotSupportedException.class);
+        }
     }
 }

@@ -8,6 +8,7 @@ import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,47 @@ abstract class NamedLocksSuite extends AdvisoryFenceSuite {
     @Override
     String selectSession() {
         return "SELECT CONNECTION_ID()";
+    }
+
+    @Override
+    String longQuery() {
+        return "SELECT SLEEP(60)";
+    }
+
+    @Override
+    String countOldStates(String session) {
+        return "SELECT COUNT(*) FROM information_schema.processlist WHERE time >= 3 AND id = " + session;
+    }
+
+    @Test
+    void aServerThatProhibitsTheLocksIsRefusedAndKeepsItsConnection() throws SQLException {
+        Connection connection = connect();
+        Connection strict =
+                failing(connection, "_LOCK(?, 0) AND IS_USED", new SQLException("prohibited", "HY000", 1105));
+        Connection stricter = failing(strict, "RELEASE_LOCK", new SQLException("prohibited", "HY000", 1105));
+
+        assertThatThrownBy(() -> patient.check(stricter, () -> true))
+                .isInstanceOf(SQLFeatureNotSupportedException.class);
+
+        assertThat(connection.isClosed()).isFalse();
+    }
+
+    /** Vitess and TiDB use the same number for outages. */
+    @Test
+    void theSameErrorFromAnotherStatementIsNoRefusal() throws SQLException {
+        SQLException outage = new SQLException("unavailable", "HY000", 1105);
+        Connection connection = failing(connect(), "SELECT", outage);
+        assertThatThrownBy(() -> patient.check(connection, () -> true)).isSameAs(outage);
+    }
+
+    @Test
+    void aWaitWorksIfTheSessionsCannotBeListed() throws Exception {
+        Open former = begin(patient, connect(), new Lease());
+        Connection connection = failing(connect(), "PROCESSLIST", new SQLException("denied", "42000"));
+        var successor = inBackground(() -> begin(patient, connection, new Lease()));
+        awaitWaiter();
+        former.commit();
+        successor.get().commit();
     }
 
     /** Begins each transaction on a thread of its own. */

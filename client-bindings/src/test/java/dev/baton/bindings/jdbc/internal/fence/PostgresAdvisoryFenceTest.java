@@ -2,19 +2,28 @@ package dev.baton.bindings.jdbc.internal.fence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.bindings.jdbc.TestDatabase;
+import dev.baton.bindings.jdbc.internal.databases.DatabaseId;
+import dev.baton.bindings.jdbc.internal.databases.Table;
 import dev.baton.testing.harness.DatabaseServer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTimeoutException;
+import java.sql.SQLTransientException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
     @Override
@@ -35,6 +44,16 @@ class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
     @Override
     String limitStatements() {
         return "SET statement_timeout = '300ms'";
+    }
+
+    @Override
+    String longQuery() {
+        return "SELECT pg_sleep(60)";
+    }
+
+    @Override
+    String countOldStates(String session) {
+        return "SELECT count(*) FROM pg_stat_activity WHERE state_change < now() - interval '2s' AND pid = " + session;
     }
 
     private TestDatabase asUser(TestDatabase to, String user) throws SQLException {
@@ -147,5 +166,156 @@ class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
 
         connection.rollback();
         assertThat(connection.getSchema()).isEqualTo("pg_catalog");
+    }
+
+    @Test
+    void aSessionWhoseStateIsHiddenIsNotEndedEarly() throws SQLException {
+        Open former = aged(connect(asUser(database, "hidden")), new Lease(), /* inQuery= */ false);
+        TestDatabase signaller = asUser(database, "signaller");
+        database.execute("GRANT pg_signal_backend TO signaller");
+
+        assertThat(passBriefly(connect(signaller), new Lease(), /* endsSessions= */ true))
+                .hasMessageContaining("pg_read_all_stats");
+
+        former.commit();
+    }
+
+    @Test
+    void aWaitInATransactionWorksIfTheSessionsCannotBeListed() throws Exception {
+        database.execute("CREATE DATABASE discreet");
+        TestDatabase discreet = new TestDatabase(other.url().replace("other", "discreet"));
+        discreet.execute("REVOKE SELECT ON pg_stat_activity FROM PUBLIC");
+        Open former = begin(patient, connect(discreet), new Lease());
+        Connection connection = connect(asUser(discreet, "blind"));
+        connection.setAutoCommit(false);
+        var successor = inBackground(() -> patient.raise(connection, List.of(new Lease()), false));
+        awaitWaiter();
+
+        former.connection().commit();
+
+        successor.get();
+        execute(connection, "SELECT 1");
+    }
+
+    @Test
+    void aRestartBehindPgBouncerIsNoRefusal(@TempDir Path ofServer, @TempDir Path ofBouncer) throws Exception {
+        try (DatabaseServer server = DatabaseServer.startPostgres(ofServer);
+                DatabaseServer bouncer = DatabaseServer.startPgBouncer(ofBouncer, server.url())) {
+            TestDatabase pooled = new TestDatabase(bouncer.url());
+            pooled.execute(
+                    "CREATE TABLE scratch (n INT)",
+                    "ALTER DATABASE postgres SET default_transaction_isolation = 'repeatable read'");
+            List<Connection> survivors = List.of(connect(pooled), connect(pooled), connect(pooled), connect(pooled));
+            Lease leader = new Lease();
+            Lease job = new Lease(path + "/job");
+            for (Connection survivor : survivors) {
+                begin(patient, survivor, leader, job).commit();
+            }
+
+            server.restart();
+            await().atMost(LONG)
+                    .ignoreExceptions()
+                    .until(() -> !pooled.rows("SELECT 1").isEmpty());
+
+            // A new lease passes on one connection, and its transaction gets another.
+            Lease call = new Lease(path + "/call");
+            patient.pass(survivors.get(0), List.of(call));
+            raise(survivors.get(1), call).commit();
+
+            // An older lease meets the restart only in its transaction, whose snapshot is then older than its pass.
+            assertThatThrownBy(() -> begin(patient, survivors.get(2), leader))
+                    .isInstanceOf(SQLTransientException.class);
+            survivors.get(2).rollback();
+            begin(patient, survivors.get(2), leader).commit();
+
+            Connection fresh = connect(pooled);
+            patient.pass(survivors.get(3), List.of(job));
+            assertThatThrownBy(() -> raise(fresh, job)).isInstanceOf(SQLTransientException.class);
+            fresh.rollback();
+            raise(fresh, job).commit();
+            closeConnections();
+        }
+    }
+
+    private Open raise(Connection connection, Lease lease) throws SQLException {
+        connection.setAutoCommit(false);
+        return new Open(connection, patient.raise(connection, List.of(lease), false));
+    }
+
+    /** A job that goes through tenants would otherwise fail at each run. */
+    @Test
+    void aLatePassIsAlsoRefusedAfterATransactionOnAnotherDatabase() throws SQLException {
+        Lease lease = new Lease();
+        begin(patient, connect(), lease).commit();
+        Connection tenant = connect(other);
+        tenant.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+        assertThatThrownBy(() -> raise(tenant, lease)).isInstanceOf(SQLFeatureNotSupportedException.class);
+    }
+
+    /** PgBouncer causes this error if it does not track prepared statements. */
+    @Test
+    void aClashOfPreparedStatementsIsNoRefusal() throws SQLException {
+        SQLException clash = new SQLException("prepared statement already exists", "42P05");
+        Connection connection = failing(connect(), "pg_try_advisory", clash);
+        assertThatThrownBy(() -> patient.check(connection, () -> true)).isSameAs(clash);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "pg_.*advisory.*,nextval", "nextval"})
+    void behindPgpoolTheLocksAreOnThePrimaryOrRefused(String writeFunctions, @TempDir Path ofStandby, @TempDir Path dir)
+            throws Exception {
+        try (DatabaseServer standby = DatabaseServer.startStandby(ofStandby, database.url());
+                DatabaseServer pgpool = DatabaseServer.startPgpool(
+                        dir, List.of(database.url(), standby.url()), "write_function_list = '" + writeFunctions + "'");
+                Connection connection = new TestDatabase(pgpool.url()).connect()) {
+            AdvisoryFence fence = new AdvisoryFence(() -> LONG, Duration.ofSeconds(10), true);
+            assertThat(DatabaseId.of(connection)).as("also for the outbox").isEqualTo(DatabaseId.of(connect()));
+            if (writeFunctions.equals("nextval")) {
+                assertThatThrownBy(() -> fence.check(connection, () -> true))
+                        .isInstanceOf(SQLFeatureNotSupportedException.class)
+                        .hasMessageContaining("write_function_list");
+                assertThatThrownBy(() -> begin(fence, connection, new Lease()))
+                        .isInstanceOf(SQLFeatureNotSupportedException.class);
+                return;
+            }
+            fence.check(connection, () -> true);
+
+            Open open = begin(fence, connection, new Lease());
+
+            assertThat(database.rows("SELECT pid FROM pg_locks WHERE locktype = 'advisory'"))
+                    .hasSize(1);
+            assertThat(Table.of("test").query(connection, "SELECT inet_server_port()", row -> row.getString(1)))
+                    .as("the server of the application's reads")
+                    .isEqualTo(database.rows("SELECT inet_server_port()"));
+            open.commit();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"on, true", "on, false", "off, true", "off, false"})
+    void aSessionIsEndedOnlyIfPgpoolDoesNotFailOver(String failover, boolean autoCommit, @TempDir Path dir)
+            throws Exception {
+        try (DatabaseServer pgpool = DatabaseServer.startPgpool(
+                        dir, List.of(database.url()), "failover_on_backend_shutdown = " + failover);
+                Connection ofFormer = new TestDatabase(pgpool.url()).connect();
+                Connection connection = new TestDatabase(pgpool.url()).connect()) {
+            Open former = begin(patient, ofFormer, new Lease());
+            connection.setAutoCommit(autoCommit);
+            AdvisoryFence fence = new AdvisoryFence(() -> Duration.ZERO, SHORT, true);
+
+            Throwable failure =
+                    catchThrowable(() -> begin(fence, connection, new Lease()).commit());
+
+            if (failover.equals("on")) {
+                assertThat(failure)
+                        .isInstanceOf(SQLTimeoutException.class)
+                        .hasMessageContaining("failover_on_backend_shutdown");
+                former.commit();
+            } else {
+                assertThat(failure).isNull();
+                assertThatThrownBy(former::commit).isInstanceOf(SQLException.class);
+            }
+            begin(fence, connection, new Lease()).commit();
+        }
     }
 }
