@@ -34,6 +34,10 @@ final class BatonRuntimeHints implements RuntimeHintsRegistrar {
         hints.resources().registerPattern("dev/baton/bindings/jdbc/*.sql");
         TRANSACTION_MANAGERS.forEach(
                 name -> hints.reflection().registerTypeIfPresent(loader, name, MemberCategory.INVOKE_PUBLIC_METHODS));
+        // The fence asks through PostgreSQL's driver whether Pgpool-II is in use.
+        hints.reflection()
+                .registerTypeIfPresent(loader, "org.postgresql.jdbc.PgConnection")
+                .registerTypeIfPresent(loader, "org.postgresql.jdbc.PgStatement", MemberCategory.INVOKE_PUBLIC_METHODS);
         // Queues call the JSON mapper by reflection.
         List.of(
                         "tools.jackson.databind.json.JsonMapper",

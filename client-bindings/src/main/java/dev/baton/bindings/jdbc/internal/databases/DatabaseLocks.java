@@ -1,5 +1,6 @@
 package dev.baton.bindings.jdbc.internal.databases;
 
+import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -112,8 +113,18 @@ public abstract sealed class DatabaseLocks permits PostgresLocks, MySqlLocks {
      * @param mark recognizes that the session is still in the way, in the statement that ends it
      * @param description says who it is, for messages
      * @param spared whether it must not be ended, because its commit waits for a standby
+     * @param idleMillis how long it has been waiting for its client; -1 if it is busy, or if its state is hidden
      */
-    public record Blocker(long session, String mark, String description, boolean spared) {}
+    public record Blocker(long session, String mark, String description, boolean spared, long idleMillis) {}
+
+    /** What a pass is worth in a transaction that has just begun. */
+    public enum LatePass {
+        /** The database is a replica. */
+        NEEDLESS,
+        IN_TIME,
+        /** The transaction has its snapshot, so it would not see the commits that it has waited for. */
+        TOO_LATE
+    }
 
     @FunctionalInterface
     public interface Step<T> {
@@ -145,12 +156,12 @@ public abstract sealed class DatabaseLocks permits PostgresLocks, MySqlLocks {
     /** Waits until {@link #tryPass} is worth repeating, for about a second at most. */
     public abstract void awaitPass(List<Long> keys) throws SQLException;
 
-    /**
-     * Returns whether a transaction that has just begun must pass first, which it need not on a replica.
-     *
-     * @throws SQLFeatureNotSupportedException if it would not see the commits that it has waited for
-     */
-    public abstract boolean passesInTransaction() throws SQLException;
+    public abstract LatePass latePass() throws SQLException;
+
+    /** Returns whether another identity may be that of this database before a restart or a failover. */
+    public boolean mayHaveBeen(DatabaseId earlier) {
+        return false;
+    }
 
     /** Takes locks for the connection's transaction. Call {@link #release} afterwards, whatever has happened. */
     public abstract Reply tryShare(List<Lock> locks) throws SQLException;
@@ -166,6 +177,11 @@ public abstract sealed class DatabaseLocks permits PostgresLocks, MySqlLocks {
 
     /** Runs an action that lists and {@linkplain #end ends} the sessions that hold some keys. */
     public abstract void whileEnding(List<Long> keys, SqlAction action) throws SQLException;
+
+    /** Returns why no session may be ended on this database, and the remedy; null if there is no such reason. */
+    public @Nullable String objectionToEnding() throws SQLException {
+        return null;
+    }
 
     /** Ends a session if it is still in the way, and returns whether it was. */
     public abstract boolean end(Blocker blocker) throws SQLException;

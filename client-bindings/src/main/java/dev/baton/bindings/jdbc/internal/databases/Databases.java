@@ -28,10 +28,14 @@ public final class Databases {
 
     /** Returns whether the fence's locks outlive a transaction, so that their release needs its connection. */
     public static boolean hasSessionLocks(Connection connection) throws SQLException {
+        return isMySql(connection);
+    }
+
+    private static boolean isMySql(Connection connection) throws SQLException {
         return Product.named(connection.getMetaData().getDatabaseProductName()) == Product.MYSQL;
     }
 
     private static String urlOf(Connection connection) throws SQLException {
-        return String.valueOf(connection.getMetaData().getURL());
+        return isMySql(connection) ? MySqlDialect.urlOf(connection) : String.valueOf(connection.getMetaData().getURL());
     }
 }

@@ -1,5 +1,8 @@
 package dev.baton.bindings.jdbc.internal.databases;
 
+import java.util.WeakHashMap;
+import java.util.Collections;
+import java.util.Map;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -13,6 +16,9 @@ final class MySqlDialect implements Dialect {
     private static final int DUPLICATE_INDEX = 1061;
 
     private static final Pattern REPLAY = Pattern.compile("[?&]transactionReplay=true", Pattern.CASE_INSENSITIVE);
+
+    /** By {@link DriverSession#key}. */
+    private static final Map<Object, String> URLS = Collections.synchronizedMap(new WeakHashMap<>());
 
     @Override
     public String serverExpression() {
@@ -45,11 +51,24 @@ final class MySqlDialect implements Dialect {
         return connection.getMetaData().getDriverName().startsWith("MariaDB");
     }
 
+    /** Asks each physical connection once. MariaDB's driver builds the URL anew, and searches the class path for it. */
+    static String urlOf(Connection connection) throws SQLException {
+        DriverSession session = new MySqlDialect().sessionOf(connection);
+        String url = session == null ? null : URLS.get(session.key());
+        if (url == null) {
+            url = connection.getMetaData().getURL();
+            if (session != null) {
+                URLS.put(session.key(), url);
+            }
+        }
+        return url;
+    }
+
     @Override
     public void requireNoReplay(Connection connection) throws SQLException {
         // The driver builds this URL from all its settings, including those that were given as properties.
         if (isMariaDbDriver(connection)
-                && REPLAY.matcher(connection.getMetaData().getURL()).find()) {
+                && REPLAY.matcher(urlOf(connection)).find()) {
             throw new SQLFeatureNotSupportedException("cannot fence a connection with transactionReplay=true: after a"
                     + " lost connection, MariaDB's driver would repeat a former holder's transaction past the fence."
                     + " Remove transactionReplay from the URL and the properties of the data source");

@@ -1,5 +1,7 @@
 package dev.baton.bindings.jdbc.internal.databases;
 
+import java.sql.ResultSet;
+import java.util.Objects;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -34,17 +36,21 @@ final class MySqlLocks extends DatabaseLocks {
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(10);
     private static final int NO_SUCH_SESSION = 1094;
 
+    /** Percona XtraDB Cluster prohibits GET_LOCK with this code. Other servers also use it for outages. */
+    private static final int UNKNOWN_ERROR = 1105;
+
     private final String prefix;
 
     /** The session that has last been asked for a lock, or 0. */
     private long session;
 
     static MySqlLocks of(Connection connection, DatabaseId current) throws SQLException {
-        String address = connection.getMetaData().getURL().split("\\?", 2)[0];
+        String address = MySqlDialect.urlOf(connection).split("\\?", 2)[0];
+        // A connection for replication shows the URL of a balanced one, which it uses internally.
         if (address.startsWith("jdbc:mysql") && address.contains(":loadbalance:")) {
-            throw new SQLFeatureNotSupportedException(
-                    "with loadbalance in its URL, MySQL's driver changes the session at"
-                            + " each commit, before Baton can release the database's lock. Remove it from the URL");
+            throw new SQLFeatureNotSupportedException("with jdbc:mysql:loadbalance: or jdbc:mysql:replication:, MySQL's"
+                    + " driver can change the session at each commit, before Baton can release the database's lock."
+                    + " Use a plain or a failover URL");
         }
         int slash = address.lastIndexOf('/');
         String schema = slash > address.indexOf("//") + 1 ? address.substring(slash + 1) : "";
@@ -94,13 +100,40 @@ final class MySqlLocks extends DatabaseLocks {
 
     @Override
     Reply probe(long key) throws SQLException {
+        requireOnePrimary();
         String name = name(key, 0);
         // The server may refuse all of these functions, so first try one that leaves nothing to release.
         holdersOf(List.of(name));
+        boolean prohibited = false;
         try {
             return attemptAt("GET_LOCK(?, 0) AND IS_USED_LOCK(?) = CONNECTION_ID()", List.of(name, name));
+        } catch (SQLException e) {
+            prohibited = e.getErrorCode() == UNKNOWN_ERROR || SqlErrors.isRefusal(e);
+            throw prohibited
+                    ? new SQLFeatureNotSupportedException("the database prohibits GET_LOCK: " + e.getMessage(), e)
+                    : e;
         } finally {
-            free(List.of(name));
+            if (!prohibited) { // the release would fail too, and close the connection
+                free(List.of(name));
+            }
+        }
+    }
+
+    /** Refuses a cluster in which holders can write on different servers, and so never meet at a lock. */
+    private void requireOnePrimary() throws SQLException {
+        Map<String, String> variables = new HashMap<>();
+        String sql = "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('wsrep_on', 'wsrep_provider',"
+                + " 'group_replication_group_name', 'group_replication_single_primary_mode')";
+        query(sql, List.of(), row -> Map.entry(row.getString(1), Objects.requireNonNullElse(row.getString(2), "")))
+                .forEach(variable -> variables.put(variable.getKey(), variable.getValue()));
+        // Galera has no setting for a single writer. Whether all clients use one server is up to their proxy.
+        boolean galera = "ON".equals(variables.get("wsrep_on")) && !"none".equals(variables.get("wsrep_provider"));
+        boolean group = "OFF".equals(variables.get("group_replication_single_primary_mode"))
+                && !variables.getOrDefault("group_replication_group_name", "").isEmpty();
+        if (galera || group) {
+            throw new SQLFeatureNotSupportedException("the database is " + (galera ? "a Galera" : "a multi-primary")
+                    + " cluster, which accepts writes on several servers, but a lock of the database holds only on"
+                    + " one. Use the fence's table");
         }
     }
 
@@ -132,8 +165,8 @@ final class MySqlLocks extends DatabaseLocks {
 
     /** InnoDB takes its snapshot at the first read of a table. */
     @Override
-    public boolean passesInTransaction() {
-        return true;
+    public LatePass latePass() {
+        return LatePass.IN_TIME;
     }
 
     @Override
@@ -187,23 +220,29 @@ final class MySqlLocks extends DatabaseLocks {
                 .toList());
     }
 
+    /** A row of the process list, which lacks the sessions of other users without the privilege PROCESS. */
+    private record Activity(long session, String detail, long idleMillis) {
+        static Activity of(ResultSet row) throws SQLException {
+            String state = Objects.requireNonNullElse(row.getString("State"), "");
+            String who = "user " + row.getString("User") + " at " + row.getString("Host");
+            // Time also grows during a query. MySQL does not reset it afterwards, so there it includes the last one.
+            long idleMillis = "Sleep".equals(row.getString("Command")) ? 1000 * row.getLong("Time") : -1;
+            return new Activity(row.getLong("Id"), " (" + who + (state.isEmpty() ? "" : ", " + state) + ")", idleMillis);
+        }
+    }
+
     private List<Blocker> blockers(List<String> names) throws SQLException {
         Map<Long, Blocker> blockers = new HashMap<>();
         Map<String, Long> holders = holdersOf(names);
-        Map<Long, String> details = new HashMap<>();
-        query("SHOW PROCESSLIST", List.of(), row -> {
-                    String state = row.getString("State") == null ? "" : row.getString("State");
-                    String who = "user " + row.getString("User") + " at " + row.getString("Host");
-                    return Map.entry(row.getLong("Id"), " (" + who + (state.isEmpty() ? "" : ", " + state) + ")");
-                })
-                .forEach(entry -> details.put(entry.getKey(), entry.getValue()));
+        Map<Long, Activity> activities = new HashMap<>();
+        query("SHOW PROCESSLIST", List.of(), Activity::of).forEach(one -> activities.put(one.session(), one));
         for (String name : names) {
             Long holder = holders.get(name);
             if (holder != null) {
-                String detail = details.getOrDefault(holder, "");
-                blockers.putIfAbsent(
-                        holder,
-                        new Blocker(holder, name, "connection " + holder + detail, detail.contains("semi-sync ACK")));
+                Activity activity = activities.getOrDefault(holder, new Activity(holder, "", -1));
+                String description = "connection " + holder + activity.detail();
+                boolean committing = description.contains("semi-sync ACK");
+                blockers.putIfAbsent(holder, new Blocker(holder, name, description, committing, activity.idleMillis()));
             }
         }
         return List.copyOf(blockers.values());

@@ -19,7 +19,7 @@ final class PostgresDialect implements Dialect {
 
     @Override
     public DatabaseId identify(Connection connection) throws SQLException {
-        return DatabaseId.select(connection, serverExpression() + ", '', ''");
+        return DatabaseId.select(connection, serverExpression() + ", '', ''" + Pgpool.ON_PRIMARY);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.baton.bindings.jdbc.internal.databases;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Map;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,6 +22,10 @@ final class PostgresLocks extends DatabaseLocks {
     private static final String GRANTED = " FROM pg_locks l JOIN pg_stat_activity a ON a.pid = l.pid"
             + " WHERE l.locktype = 'advisory' AND l.granted AND l.objsubid = 1";
     private static final String KEY = "(CAST(l.classid AS bigint) << 32) + CAST(l.objid AS bigint)";
+
+    /** Includes an aborted transaction, which keeps its locks if it has a savepoint. */
+    private static final String IDLE_MILLIS = " CASE WHEN a.state LIKE 'idle in transaction%'"
+            + " THEN CAST(date_part('epoch', clock_timestamp() - a.state_change) * 1000 AS bigint) ELSE -1 END";
 
     PostgresLocks(Connection connection, DatabaseId database) {
         super(connection, database);
@@ -44,7 +50,27 @@ final class PostgresLocks extends DatabaseLocks {
     private Reply attemptAt(String sql, List<Long> keys) throws SQLException {
         List<Object> parameters = new ArrayList<>(List.of(database.server()));
         parameters.addAll(keys);
-        return attempt(sql, parameters);
+        Reply reply = attempt(sql, parameters);
+        // Forcing these statements to the primary would not do: the transaction's reads would still go to a standby.
+        if (reply.outcome() == Outcome.ELSEWHERE
+                && database.equals(DatabaseId.query(connection))
+                && !pgpoolSettings().isEmpty()) {
+            throw new SQLFeatureNotSupportedException("Pgpool-II sends the statements that lock to a standby. Empty its"
+                    + " write_function_list, or add pg_.*advisory.* to it");
+        }
+        return reply;
+    }
+
+    /** Returns none without Pgpool-II. The database then logs an error, so ask only in rare cases. */
+    private Map<String, String> pgpoolSettings() throws SQLException {
+        try {
+            return apart(() -> Pgpool.settings(connection));
+        } catch (SQLException e) {
+            if (!SqlErrors.isRefusal(e)) {
+                throw e;
+            }
+            return Map.of();
+        }
     }
 
     @Override
@@ -57,7 +83,11 @@ final class PostgresLocks extends DatabaseLocks {
         // Some compatible databases have these functions, but lock nothing.
         String locking = "pg_try_advisory_xact_lock(?) AND pg_try_advisory_xact_lock_shared(?)"
                 + " AND EXISTS (SELECT 1 FROM pg_locks l WHERE l.locktype = 'advisory' AND " + KEY + " = ?)";
-        return apart(() -> attemptAt(select(locking), List.of(key, key, key)));
+        return apart(() -> {
+            Reply reply = attemptAt(select(locking), List.of(key, key, key));
+            // A proxy may route the real statements differently, because they read no catalog.
+            return reply.outcome() == Outcome.GRANTED ? tryPass(List.of(key)) : reply;
+        });
     }
 
     @Override
@@ -80,16 +110,23 @@ final class PostgresLocks extends DatabaseLocks {
     }
 
     @Override
-    public boolean passesInTransaction() throws SQLException {
-        return queryOne("SELECT pg_is_in_recovery(), current_setting('transaction_isolation')", List.of(), row -> {
-            boolean replica = row.getBoolean(1);
-            if (!replica && !row.getString(2).startsWith("read ")) {
-                throw new SQLFeatureNotSupportedException("the transaction's database was chosen only as it began, and"
-                        + " at " + row.getString(2) + " its snapshot is older than the wait for former holders."
-                        + " Choose the database before the transaction, or use READ COMMITTED");
+    public LatePass latePass() throws SQLException {
+        String sql = "SELECT pg_is_in_recovery(), current_setting('transaction_isolation')" + Pgpool.ON_PRIMARY;
+        return queryOne(sql, List.of(), row -> {
+            if (row.getBoolean(1)) {
+                return LatePass.NEEDLESS;
             }
-            return !replica;
+            return row.getString(2).startsWith("read ") ? LatePass.IN_TIME : LatePass.TOO_LATE;
         });
+    }
+
+    @Override
+    public boolean mayHaveBeen(DatabaseId earlier) {
+        return nameOf(earlier).equals(nameOf(database));
+    }
+
+    private static String nameOf(DatabaseId id) {
+        return id.server().substring(0, id.server().lastIndexOf(' ') + 1);
     }
 
     @Override
@@ -114,10 +151,11 @@ final class PostgresLocks extends DatabaseLocks {
     private List<Blocker> blockers(List<Long> keys, String mode) throws SQLException {
         // A transaction would otherwise see the sessions as they were at its first look.
         String settings =
-                "SELECT current_database(), current_setting('synchronous_standby_names'), pg_stat_clear_snapshot()";
+                "SELECT current_database(), current_setting('synchronous_standby_names'), pg_stat_clear_snapshot()"
+                + Pgpool.ON_PRIMARY;
         List<String> found = queryOne(settings, List.of(), row -> List.of(row.getString(1), row.getString(2)));
         boolean hasStandby = !found.get(1).isEmpty();
-        String sql = "SELECT DISTINCT l.pid, l.virtualtransaction, a.usename, a.state, a.wait_event" + GRANTED
+        String sql = "SELECT DISTINCT l.pid, l.virtualtransaction, a.usename, a.state, a.wait_event," + IDLE_MILLIS + GRANTED
                 + " AND a.datname = ? AND " + KEY + " = ANY(CAST(? AS bigint[]))" + mode;
         return query(sql, List.of(found.get(0), array(keys)), row -> {
             boolean hidden = row.getString(4) == null;
@@ -126,7 +164,7 @@ final class PostgresLocks extends DatabaseLocks {
                     ? "whose state is hidden without pg_read_all_stats"
                     : committing ? "whose COMMIT waits for a standby" : row.getString(4);
             String description = "pid " + row.getLong(1) + " (user " + row.getString(3) + ", " + state + ")";
-            return new Blocker(row.getLong(1), row.getString(2), description, committing || (hidden && hasStandby));
+            return new Blocker(row.getLong(1), row.getString(2), description, committing || (hidden && hasStandby), row.getLong(6));
         });
     }
 
@@ -134,6 +172,14 @@ final class PostgresLocks extends DatabaseLocks {
     @Override
     public void whileEnding(List<Long> keys, SqlAction action) throws SQLException {
         action.run();
+    }
+
+    @Override
+    public @Nullable String objectionToEnding() throws SQLException {
+        return Pgpool.failsOver(pgpoolSettings())
+                ? "Pgpool-II would then fail the database over. Set its failover_on_backend_shutdown=off (with"
+                        + " streaming replication), or let idle_in_transaction_session_timeout end such sessions"
+                : null;
     }
 
     @Override

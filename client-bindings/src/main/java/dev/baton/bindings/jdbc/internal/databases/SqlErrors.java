@@ -80,7 +80,8 @@ public final class SqlErrors {
     /** Recognizes a statement that the database does not understand or allow, however often it is sent. */
     public static boolean isRefusal(SQLException failure) {
         // Class 42 has syntax errors and missing objects. 0A and H2's HYC00 mean "not supported".
-        return hasState(failure, "42", "0A", "HYC00")
+        // A duplicate prepared statement, 42P05, depends on the session that a pooler has chosen.
+        return (hasState(failure, "42", "0A", "HYC00") && !hasState(failure, "42P05"))
                 || isMissingPrivilege(failure)
                 || hasCode(failure, NEEDS_ROW_LOGGING);
     }

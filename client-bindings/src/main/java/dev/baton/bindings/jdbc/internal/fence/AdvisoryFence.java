@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each read-write transaction {@linkplain #raise checks} its lease, takes the lock in shared mode until it ends,
  *       and checks the lease again.
  *   <li>If the database's clock suggests that ours has stopped, the ensemble does the second check.
- *   <li>A holder that has waited too long ends the sessions that block it.
+ *   <li>A holder ends the sessions that block it once it has waited too long, or once they have been idle for a
+ *       session timeout.
  * </ol>
  *
  * <h2>Why no update is lost</h2>

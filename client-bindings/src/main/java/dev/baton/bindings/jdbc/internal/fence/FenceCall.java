@@ -1,5 +1,9 @@
 package dev.baton.bindings.jdbc.internal.fence;
 
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTransientException;
+import dev.baton.bindings.jdbc.internal.databases.DatabaseId;
+import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks.LatePass;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks.Lock;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks.Outcome;
@@ -82,12 +86,37 @@ final class FenceCall {
     void raise(boolean readOnly) throws SQLException {
         for (boolean moved = false; ; moved = true) {
             Place place = locate(moved);
-            if (!place.isPassed() && !place.locks().passesInTransaction()) {
+            LatePass late = place.isPassed() ? LatePass.IN_TIME : place.locks().latePass();
+            if (late == LatePass.NEEDLESS) {
                 return;
             }
-            if (pass(place, /* inTransaction= */ true) && (readOnly || share(place))) {
+            if (late == LatePass.TOO_LATE && !moved) {
+                // Behind a pooler, a connection outlives its database. The leases may have passed on the new one.
+                if (!DatabaseId.query(connection).equals(place.locks().database)) {
+                    continue;
+                }
+                requireRestarted(place.locks());
+            }
+            if (!pass(place, /* inTransaction= */ true)) {
+                continue;
+            }
+            place.passages().forEach(Passage::markUsed);
+            if (late == LatePass.TOO_LATE) {
+                throw new SQLTransientException("the database has restarted or failed over, and the transaction's"
+                        + " snapshot is older than the new wait for former holders. Retry the transaction");
+            }
+            if (readOnly || share(place)) {
                 return;
             }
+        }
+    }
+
+    /** Tells a restart, after which one transaction fails, from a setup in which the first of each lease would. */
+    private void requireRestarted(DatabaseLocks locks) throws SQLException {
+        if (leases.stream().flatMap(Passage::usedDatabases).noneMatch(locks::mayHaveBeen)) {
+            throw new SQLFeatureNotSupportedException("the transaction's database was chosen only as it began, and"
+                    + " above READ COMMITTED its snapshot is older than the wait for former holders."
+                    + " Choose the database before the transaction, or use READ COMMITTED");
         }
     }
 
@@ -125,7 +154,7 @@ final class FenceCall {
         }
         if (reply.outcome() == Outcome.BLOCKED) {
             wait.blocked(locks, keys, () -> locks.blockersOfPass(keys));
-            locks.awaitPass(keys);
+            wait.await(() -> locks.awaitPass(keys));
         }
         return reply.outcome();
     }

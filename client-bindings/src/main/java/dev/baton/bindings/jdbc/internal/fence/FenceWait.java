@@ -1,5 +1,7 @@
 package dev.baton.bindings.jdbc.internal.fence;
 
+import java.util.function.Predicate;
+import dev.baton.bindings.jdbc.internal.databases.SqlAction;
 import static java.util.stream.Collectors.joining;
 
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks;
@@ -26,12 +28,21 @@ final class FenceWait {
 
     private final List<? extends DistributedLease> leases;
     private final Duration timeout;
-    private final @Nullable Duration patience;
+
+    /** Null if no session may be ended. */
+    private final @Nullable Duration sessionTimeout;
+
     private final long startNanos = System.nanoTime();
     private final Set<Long> ended = new HashSet<>();
     private long sleepMillis = 1;
     private boolean confirmed;
     private boolean triedToEnd;
+
+    /** The sessions that were last seen in the way. */
+    private List<Blocker> inTheWay = List.of();
+
+    /** Why this database allows no session to be ended. */
+    private @Nullable String objection;
 
     /** Why the database has last refused to end a session. */
     private @Nullable SQLException refusal;
@@ -44,46 +55,62 @@ final class FenceWait {
     FenceWait(List<? extends DistributedLease> leases, Duration timeout, @Nullable Duration sessionTimeout) {
         this.leases = leases;
         this.timeout = timeout;
-        Duration half = Duration.ofNanos(timeout.toNanos() / 2); // dividedBy is slow
-        this.patience = sessionTimeout == null || sessionTimeout.compareTo(half) < 0 ? sessionTimeout : half;
+        this.sessionTimeout = sessionTimeout;
     }
 
     /** Reacts to an attempt that other sessions have blocked. It returns if the caller is to wait and try again. */
     void blocked(DatabaseLocks locks, List<Long> keys, Step<List<Blocker>> blockers) throws SQLException {
-        requireNotInterrupted();
+        try {
+            inTheWay = locks.apart(blockers);
+        } catch (SQLException e) {
+            LOG.debug("cannot list the sessions that block {}", leases, e); // they may still finish by themselves
+        }
+        requireNotInterrupted(null);
         if (!confirmed) {
             // If the other one is the rightful holder, stop before we hold it up.
             leases.forEach(Holders::requireConfirmed);
             confirmed = true;
         }
-        boolean mayEnd = patience != null && hasWaited(patience);
-        if (hasWaited(timeout) && (triedToEnd || !mayEnd)) {
-            String sessions = blockers.run().stream().map(Blocker::description).collect(joining(", "));
-            throw timedOut("another session holds the database's lock" + (sessions.isEmpty() ? "" : ": " + sessions)
-                    + ". " + advice(locks));
+        boolean endsAny = sessionTimeout != null && (hasWaited(sessionTimeout) || hasWaited(timeout.dividedBy(2)));
+        if (hasWaited(timeout) && (triedToEnd || !endsAny)) {
+            throw timedOut("another session holds the database's lock" + namesOfBlockers() + ". " + advice(locks));
         }
-        if (mayEnd) {
-            triedToEnd = true;
-            locks.whileEnding(keys, () -> end(locks, blockers.run()));
+        triedToEnd |= endsAny;
+        Predicate<Blocker> due = blocker -> (endsAny || isIdle(blocker)) && !blocker.spared() && !isOwn(locks, blocker);
+        if (objection == null && (endsAny || inTheWay.stream().anyMatch(due))) {
+            locks.whileEnding(keys, () -> end(locks, blockers.run().stream().filter(due).toList()));
         }
     }
 
+    /** Such a session has had its time, however briefly this call has waited for it. */
+    private boolean isIdle(Blocker blocker) {
+        return sessionTimeout != null && blocker.idleMillis() >= sessionTimeout.toMillis();
+    }
+
+    private String namesOfBlockers() {
+        return inTheWay.isEmpty() ? "" : inTheWay.stream().map(Blocker::description).collect(joining(", ", ": ", ""));
+    }
+
     private String advice(DatabaseLocks locks) {
+        if (objection != null) {
+            return "Baton does not end it, because " + objection;
+        }
         if (refusal != null) {
             return "Baton could not end it: " + refusal.getMessage()
                     + ". End it yourself. To let Baton end the sessions" + " of other users, grant "
                     + locks.grantToEnd();
         }
-        return patience == null
+        return sessionTimeout == null
                 ? "This application ends no sessions, so end it yourself if its instance is gone"
                 : "Check its instance, and the database's standbys";
     }
 
-    private void end(DatabaseLocks locks, List<Blocker> listed) {
-        List<Blocker> former = listed.stream()
-                .filter(blocker -> !blocker.spared() && !isOwn(locks, blocker))
-                .toList();
+    private void end(DatabaseLocks locks, List<Blocker> former) throws SQLException {
         if (former.isEmpty()) {
+            return;
+        }
+        objection = locks.objectionToEnding();
+        if (objection != null) {
             return;
         }
         leases.forEach(Holders::requireConfirmed); // only now, so that the list cannot contain a successor
@@ -128,26 +155,40 @@ final class FenceWait {
     }
 
     /** Sleeps a little longer each time. */
-    void sleep() {
+    void sleep() throws SQLException {
         try {
             Thread.sleep(sleepMillis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         sleepMillis = Math.min(SLEEP_MILLIS_MAX, 2 * sleepMillis);
+        requireNotInterrupted(null);
+    }
+
+    /** Lets the database wait. */
+    void await(SqlAction statement) throws SQLException {
+        try {
+            statement.run();
+        } catch (SQLException e) {
+            requireNotInterrupted(e); // on a virtual thread, an interrupt closes the socket
+            throw e;
+        }
+        requireNotInterrupted(null);
     }
 
     private void requireTimeLeft(String reason) throws SQLException {
-        requireNotInterrupted();
+        requireNotInterrupted(null);
         leases.forEach(DistributedLease::requireHeld);
         if (hasWaited(timeout)) {
             throw timedOut(reason);
         }
     }
 
-    private static void requireNotInterrupted() throws SQLException {
+    private void requireNotInterrupted(@Nullable SQLException cause) throws SQLException {
         if (Thread.currentThread().isInterrupted()) {
-            throw new SQLException("interrupted while waiting at the fence");
+            String sessions = inTheWay.isEmpty() ? "" : " for another session" + namesOfBlockers();
+            String advice = objection == null ? "" : ". Baton does not end it, because " + objection;
+            throw new SQLException("interrupted while waiting at the fence" + sessions + advice, cause);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.baton.bindings.jdbc.internal.fence;
 
+import java.util.stream.Stream;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseId;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks;
 import dev.baton.recipes.DistributedLease;
@@ -39,6 +40,9 @@ final class Passage {
 
     private final AtomicReference<State> state = new AtomicReference<>(State.OPEN);
 
+    /** Whether a transaction has begun here. The pass before it may have been on another database than its own. */
+    private volatile boolean used;
+
     private Passage(DistributedLease lease, int slots) {
         keys = lease.exclusiveHolds().stream()
                 .map(hold -> DatabaseLocks.keyOf(hold.serverPath()))
@@ -68,6 +72,15 @@ final class Passage {
         return byDatabase(lease).entrySet().stream()
                 .anyMatch(known -> known.getKey().server().equals(database.server())
                         && known.getValue().sessions.containsKey(session));
+    }
+
+    /** Returns the databases on which a lease has had a transaction. */
+    static Stream<DatabaseId> usedDatabases(DistributedLease lease) {
+        return byDatabase(lease).entrySet().stream().filter(known -> known.getValue().used).map(Map.Entry::getKey);
+    }
+
+    void markUsed() {
+        used = true;
     }
 
     boolean isPassed() {
