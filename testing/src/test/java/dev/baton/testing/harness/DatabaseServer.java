@@ -154,6 +154,7 @@ public final class DatabaseServer implements AutoCloseable {
     /** Starts Pgpool-II. If it has a standby, every session sends its reads there. */
     public static DatabaseServer startPgpool(Path dir, List<String> serverUrls, String... settings) throws IOException {
         Path pgpool = find("pgpool");
+        Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxrwxrwx"));
         try (PortReservation reservation = PortReservation.open()) {
             List<String> lines = new ArrayList<>(List.of(
                     "backend_clustering_mode = 'streaming_replication'",
@@ -172,8 +173,8 @@ public final class DatabaseServer implements AutoCloseable {
                 lines.add("backend_weight" + i + " = " + (i == serverUrls.size() - 1 ? 1 : 0));
             }
             lines.addAll(List.of(settings));
-            List<String> command = List.of(
-                    pgpool.toString(),
+            List<String> command = unprivileged(
+                    pgpool,
                     "--dont-detach",
                     "--config-file=" + Files.write(dir.resolve("pgpool.conf"), lines),
                     "--pcp-file=" + Files.createFile(dir.resolve("pcp.conf")));
