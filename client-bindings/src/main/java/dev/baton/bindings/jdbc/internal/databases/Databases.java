@@ -36,6 +36,8 @@ public final class Databases {
     }
 
     private static String urlOf(Connection connection) throws SQLException {
-        return isMySql(connection) ? MySqlDialect.urlOf(connection) : String.valueOf(connection.getMetaData().getURL());
+        return isMySql(connection)
+                ? MySqlDialect.urlOf(connection)
+                : String.valueOf(connection.getMetaData().getURL());
     }
 }

@@ -1,12 +1,12 @@
 package dev.baton.bindings.jdbc.internal.databases;
 
-import java.util.WeakHashMap;
-import java.util.Collections;
-import java.util.Map;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -67,8 +67,7 @@ final class MySqlDialect implements Dialect {
     @Override
     public void requireNoReplay(Connection connection) throws SQLException {
         // The driver builds this URL from all its settings, including those that were given as properties.
-        if (isMariaDbDriver(connection)
-                && REPLAY.matcher(urlOf(connection)).find()) {
+        if (isMariaDbDriver(connection) && REPLAY.matcher(urlOf(connection)).find()) {
             throw new SQLFeatureNotSupportedException("cannot fence a connection with transactionReplay=true: after a"
                     + " lost connection, MariaDB's driver would repeat a former holder's transaction past the fence."
                     + " Remove transactionReplay from the URL and the properties of the data source");

@@ -1,8 +1,7 @@
 package dev.baton.bindings.jdbc.internal.databases;
 
-import java.sql.ResultSet;
-import java.util.Objects;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
@@ -13,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -227,7 +227,8 @@ final class MySqlLocks extends DatabaseLocks {
             String who = "user " + row.getString("User") + " at " + row.getString("Host");
             // Time also grows during a query. MySQL does not reset it afterwards, so there it includes the last one.
             long idleMillis = "Sleep".equals(row.getString("Command")) ? 1000 * row.getLong("Time") : -1;
-            return new Activity(row.getLong("Id"), " (" + who + (state.isEmpty() ? "" : ", " + state) + ")", idleMillis);
+            return new Activity(
+                    row.getLong("Id"), " (" + who + (state.isEmpty() ? "" : ", " + state) + ")", idleMillis);
         }
     }
 

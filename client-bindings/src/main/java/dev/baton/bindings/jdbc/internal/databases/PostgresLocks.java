@@ -1,7 +1,5 @@
 package dev.baton.bindings.jdbc.internal.databases;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -9,6 +7,8 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * PostgreSQL's advisory locks. They belong to one database and end with the transaction, so they work behind PgBouncer.
@@ -152,11 +152,11 @@ final class PostgresLocks extends DatabaseLocks {
         // A transaction would otherwise see the sessions as they were at its first look.
         String settings =
                 "SELECT current_database(), current_setting('synchronous_standby_names'), pg_stat_clear_snapshot()"
-                + Pgpool.ON_PRIMARY;
+                        + Pgpool.ON_PRIMARY;
         List<String> found = queryOne(settings, List.of(), row -> List.of(row.getString(1), row.getString(2)));
         boolean hasStandby = !found.get(1).isEmpty();
-        String sql = "SELECT DISTINCT l.pid, l.virtualtransaction, a.usename, a.state, a.wait_event," + IDLE_MILLIS + GRANTED
-                + " AND a.datname = ? AND " + KEY + " = ANY(CAST(? AS bigint[]))" + mode;
+        String sql = "SELECT DISTINCT l.pid, l.virtualtransaction, a.usename, a.state, a.wait_event," + IDLE_MILLIS
+                + GRANTED + " AND a.datname = ? AND " + KEY + " = ANY(CAST(? AS bigint[]))" + mode;
         return query(sql, List.of(found.get(0), array(keys)), row -> {
             boolean hidden = row.getString(4) == null;
             boolean committing = "SyncRep".equals(row.getString(5));
@@ -164,7 +164,12 @@ final class PostgresLocks extends DatabaseLocks {
                     ? "whose state is hidden without pg_read_all_stats"
                     : committing ? "whose COMMIT waits for a standby" : row.getString(4);
             String description = "pid " + row.getLong(1) + " (user " + row.getString(3) + ", " + state + ")";
-            return new Blocker(row.getLong(1), row.getString(2), description, committing || (hidden && hasStandby), row.getLong(6));
+            return new Blocker(
+                    row.getLong(1),
+                    row.getString(2),
+                    description,
+                    committing || (hidden && hasStandby),
+                    row.getLong(6));
         });
     }
 

@@ -1,16 +1,16 @@
 package dev.baton.bindings.jdbc.internal.fence;
 
-import java.sql.SQLFeatureNotSupportedException;
-import java.sql.SQLTransientException;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseId;
-import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks.LatePass;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks;
+import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks.LatePass;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks.Lock;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks.Outcome;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks.Reply;
 import dev.baton.recipes.DistributedLease;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTransientException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

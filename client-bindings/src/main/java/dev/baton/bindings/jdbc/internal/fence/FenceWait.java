@@ -1,12 +1,11 @@
 package dev.baton.bindings.jdbc.internal.fence;
 
-import java.util.function.Predicate;
-import dev.baton.bindings.jdbc.internal.databases.SqlAction;
 import static java.util.stream.Collectors.joining;
 
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks.Blocker;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks.Step;
+import dev.baton.bindings.jdbc.internal.databases.SqlAction;
 import dev.baton.client.internal.Durations;
 import dev.baton.recipes.DistributedLease;
 import java.sql.SQLException;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,7 +78,8 @@ final class FenceWait {
         triedToEnd |= endsAny;
         Predicate<Blocker> due = blocker -> (endsAny || isIdle(blocker)) && !blocker.spared() && !isOwn(locks, blocker);
         if (objection == null && (endsAny || inTheWay.stream().anyMatch(due))) {
-            locks.whileEnding(keys, () -> end(locks, blockers.run().stream().filter(due).toList()));
+            locks.whileEnding(
+                    keys, () -> end(locks, blockers.run().stream().filter(due).toList()));
         }
     }
 
@@ -88,7 +89,9 @@ final class FenceWait {
     }
 
     private String namesOfBlockers() {
-        return inTheWay.isEmpty() ? "" : inTheWay.stream().map(Blocker::description).collect(joining(", ", ": ", ""));
+        return inTheWay.isEmpty()
+                ? ""
+                : inTheWay.stream().map(Blocker::description).collect(joining(", ", ": ", ""));
     }
 
     private String advice(DatabaseLocks locks) {

@@ -1,6 +1,5 @@
 package dev.baton.bindings.jdbc.internal.fence;
 
-import java.util.stream.Stream;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseId;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks;
 import dev.baton.recipes.DistributedLease;
@@ -13,6 +12,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** What the {@link AdvisoryFence} knows about one lease on one database. Thread-safe. */
 final class Passage {
@@ -76,7 +76,9 @@ final class Passage {
 
     /** Returns the databases on which a lease has had a transaction. */
     static Stream<DatabaseId> usedDatabases(DistributedLease lease) {
-        return byDatabase(lease).entrySet().stream().filter(known -> known.getValue().used).map(Map.Entry::getKey);
+        return byDatabase(lease).entrySet().stream()
+                .filter(known -> known.getValue().used)
+                .map(Map.Entry::getKey);
     }
 
     void markUsed() {
