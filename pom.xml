@@ -51,7 +51,7 @@
     <baton.last.release></baton.last.release>
     <japicmp.skip>true</japicmp.skip>
     <!-- What .ci/extended compares with until then: see .ci/build-released. -->
-    <baton.released.commit>1fd94510ab3fdaa511c89c97a467ced1922206c4</baton.released.commit>
+    <baton.released.commit>897a9635256ff152fc7af4b36f4dc2a101e2180e</baton.released.commit>
     <!-- Modules with public packages set this to verify, which makes japicmp compare them with the last release. -->
     <baton.japicmp.phase>none</baton.japicmp.phase>
     <!-- Published modules that bundle libraries in a runnable jar set this to false, to get an SBOM. -->

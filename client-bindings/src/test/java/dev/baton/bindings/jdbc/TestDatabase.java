@@ -27,7 +27,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 public record TestDatabase(String url) {
     private static final Table PLAIN = new Table("test", "none", 0);
     private static final Set<String> NUMBER_COLUMNS =
-            Set.of("nesting", "token", "used_at", "delay_millis", "created_at", "retry_at", "due_at");
+            Set.of("nesting", "token", "used_at", "delay_millis", "created_at", "retry_at", "due_at", "rounding_nanos");
 
     public DataSource source() throws SQLException {
         if (url.startsWith("jdbc:h2:")) {

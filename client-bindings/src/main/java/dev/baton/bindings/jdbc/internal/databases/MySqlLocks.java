@@ -295,7 +295,7 @@ final class MySqlLocks extends DatabaseLocks {
 
     @Override
     public String grantToEnd() {
-        return "CONNECTION_ADMIN (in MariaDB, CONNECTION ADMIN) to this connection's user";
+        return "PROCESS and CONNECTION_ADMIN (in MariaDB, CONNECTION ADMIN) to this connection's user";
     }
 
     @Override

@@ -53,6 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 abstract class SchemaSuite {
     static final String FIRST = "47ee8a3e1";
     static final String SECOND = "1fd94510a";
+    static final String THIRD = "897a96352";
     static final String UPGRADE = "outbox-*-1-to-2.sql";
     static final String UPGRADE_TO_3 = "outbox-*-2-to-3.sql";
     static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -309,6 +310,37 @@ abstract class SchemaSuite {
         database.execute("UPDATE baton_outbox_tasks SET due_at = 1");
 
         assertThat(relay(shop)).containsExactlyInAnyOrder("shop", "shop in a day", "shop task");
+    }
+
+    @Test
+    void theRowsOfVersion3KeepTheirKeysMarksAndExactTimes() throws Exception {
+        database.execute(database.script("/released/" + THIRD + "/outbox-*.sql"));
+        database.load(THIRD, "baton_outbox");
+        database.load(THIRD, "baton_outbox_tasks");
+        outbox.createTables();
+        Instant due = Instant.parse("2200-01-01T00:00:00.000123456Z");
+        try (Connection connection = database.connect()) {
+            assertThat(outbox.findTask(connection, QUEUE, "Zoë 注文 😀").map(WaitingTask::dueAt))
+                    .contains(due);
+            assertThat(outbox.withMark("embedded")
+                            .findTask(connection, QUEUE, "order-42")
+                            .map(WaitingTask::payload))
+                    .contains("marked task".getBytes(UTF_8));
+        }
+        database.execute("UPDATE baton_outbox_tasks SET due_at = 1");
+
+        assertThat(relay(client))
+                .containsExactlyInAnyOrder(
+                        "lined up",
+                        "moved task " + TRACE,
+                        "plain",
+                        "traced " + TRACE,
+                        "in a day " + TRACE,
+                        "task",
+                        "unicode task");
+        assertThat(relay(shop)).containsExactlyInAnyOrder("shop", "shop task");
+        assertThat(database.rows("SELECT payload FROM baton_outbox")).containsExactly("marked");
+        assertTablesEqualFreshOnes();
     }
 
     @Test

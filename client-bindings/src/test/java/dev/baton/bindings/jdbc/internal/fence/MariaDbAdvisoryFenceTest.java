@@ -1,7 +1,9 @@
 package dev.baton.bindings.jdbc.internal.fence;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.bindings.jdbc.TestDatabase;
 import dev.baton.testing.harness.DatabaseServer;
 import java.nio.file.Path;
@@ -30,14 +32,19 @@ class MariaDbAdvisoryFenceTest extends NamedLocksSuite {
     }
 
     @Test
-    void aGaleraClusterIsRefused(@TempDir Path dir) throws Exception {
+    void aGaleraClusterIsRefusedAndCanUseTheTable(@TempDir Path dir) throws Exception {
         try (DatabaseServer galera = DatabaseServer.startGalera(dir)) {
-            Connection connection = connect(new TestDatabase(galera.url()));
+            TestDatabase cluster = new TestDatabase(galera.url());
+            Connection connection = connect(cluster);
             assertThatThrownBy(() -> patient.check(connection, () -> true))
                     .isInstanceOf(SQLFeatureNotSupportedException.class)
                     .hasMessageContainingAll("Galera", "table");
             assertThatThrownBy(() -> begin(patient, connection, new Lease()))
                     .isInstanceOf(SQLFeatureNotSupportedException.class);
+
+            JdbcFence.DEFAULT.createTable(cluster.source());
+            JdbcFence.DEFAULT.takeOver(cluster.source(), new Lease());
+            assertThat(cluster.rows("SELECT token FROM baton_fence")).containsExactly("1");
         }
     }
 }
