@@ -3,11 +3,9 @@ package dev.baton.bindings.jdbc.internal.databases;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,26 +48,18 @@ final class PostgresLocks extends DatabaseLocks {
     private Reply attemptAt(String sql, List<Long> keys) throws SQLException {
         List<Object> parameters = new ArrayList<>(List.of(database.server()));
         parameters.addAll(keys);
-        Reply reply = attempt(sql, parameters);
-        // Forcing these statements to the primary would not do: the transaction's reads would still go to a standby.
-        if (reply.outcome() == Outcome.ELSEWHERE
-                && database.equals(DatabaseId.query(connection))
-                && !pgpoolSettings().isEmpty()) {
-            throw new SQLFeatureNotSupportedException("Pgpool-II sends the statements that lock to a standby. Empty its"
-                    + " write_function_list, or add pg_.*advisory.* to it");
-        }
-        return reply;
+        return attempt(sql, parameters);
     }
 
-    /** Returns none without Pgpool-II. The database then logs an error, so ask only in rare cases. */
-    private Map<String, String> pgpoolSettings() throws SQLException {
+    /** Without Pgpool-II, the database logs an error, so ask only once for each server, and before ending a session. */
+    private Pgpool pgpool() throws SQLException {
         try {
-            return apart(() -> Pgpool.settings(connection));
+            return apart(() -> Pgpool.of(connection));
         } catch (SQLException e) {
-            if (!SqlErrors.isRefusal(e)) {
+            if (connection.isClosed()) {
                 throw e;
             }
-            return Map.of();
+            return Pgpool.NONE;
         }
     }
 
@@ -83,11 +73,11 @@ final class PostgresLocks extends DatabaseLocks {
         // Some compatible databases have these functions, but lock nothing.
         String locking = "pg_try_advisory_xact_lock(?) AND pg_try_advisory_xact_lock_shared(?)"
                 + " AND EXISTS (SELECT 1 FROM pg_locks l WHERE l.locktype = 'advisory' AND " + KEY + " = ?)";
-        return apart(() -> {
-            Reply reply = attemptAt(select(locking), List.of(key, key, key));
-            // A proxy may route the real statements differently, because they read no catalog.
-            return reply.outcome() == Outcome.GRANTED ? tryPass(List.of(key)) : reply;
-        });
+        Reply reply = apart(() -> attemptAt(select(locking), List.of(key, key, key)));
+        if (reply.outcome() == Outcome.GRANTED) {
+            pgpool().requireReadsOnPrimary();
+        }
+        return reply;
     }
 
     @Override
@@ -181,7 +171,7 @@ final class PostgresLocks extends DatabaseLocks {
 
     @Override
     public @Nullable String objectionToEnding() throws SQLException {
-        return Pgpool.failsOver(pgpoolSettings())
+        return pgpool().failsOver()
                 ? "Pgpool-II would then fail the database over. Set its failover_on_backend_shutdown=off (with"
                         + " streaming replication), or let idle_in_transaction_session_timeout end such sessions"
                 : null;

@@ -114,6 +114,7 @@ final class FenceWait {
         }
         objection = locks.objectionToEnding();
         if (objection != null) {
+            warnOfSurvivor(locks);
             return;
         }
         leases.forEach(Holders::requireConfirmed); // only now, so that the list cannot contain a successor
@@ -127,9 +128,22 @@ final class FenceWait {
                             blocker.description());
                 }
             } catch (SQLException e) {
+                boolean first = refusal == null;
                 refusal = e;
+                if (first) {
+                    warnOfSurvivor(locks);
+                }
             }
         }
+    }
+
+    /** The timeout says the same, but a job may be interrupted before it in every run. */
+    private void warnOfSurvivor(DatabaseLocks locks) {
+        LOG.warn(
+                "a former holder's database session is in the way of {}{}. {}",
+                leases,
+                namesOfBlockers(),
+                advice(locks));
     }
 
     private boolean isOwn(DatabaseLocks locks, Blocker blocker) {
@@ -190,8 +204,7 @@ final class FenceWait {
     private void requireNotInterrupted(@Nullable SQLException cause) throws SQLException {
         if (Thread.currentThread().isInterrupted()) {
             String sessions = inTheWay.isEmpty() ? "" : " for another session" + namesOfBlockers();
-            String advice = objection == null ? "" : ". Baton does not end it, because " + objection;
-            throw new SQLException("interrupted while waiting at the fence" + sessions + advice, cause);
+            throw new SQLException("interrupted while waiting at the fence" + sessions, cause);
         }
     }
 

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
     @Override
@@ -261,19 +260,28 @@ class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "pg_.*advisory.*,nextval", "nextval"})
-    void behindPgpoolTheLocksAreOnThePrimaryOrRefused(String writeFunctions, @TempDir Path ofStandby, @TempDir Path dir)
-            throws Exception {
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            load_balance_mode = on                             |
+            write_function_list = 'nextval, pg_.*advisory.*'   |
+            read_only_function_list = 'inet_server_port'       |
+            disable_load_balance_on_write = always             |
+            write_function_list = 'nextval,pg_advisory.*'      | write_function_list
+            read_only_function_list = 'pg_.*'                  | read_only_function_list
+            disable_load_balance_on_write = off                | disable_load_balance_on_write
+            disable_load_balance_on_write = dml_adaptive       | disable_load_balance_on_write
+            """)
+    void behindPgpoolATransactionIsOnThePrimaryOrRefused(
+            String setting, String remedy, @TempDir Path ofStandby, @TempDir Path dir) throws Exception {
         try (DatabaseServer standby = DatabaseServer.startStandby(ofStandby, database.url());
-                DatabaseServer pgpool = DatabaseServer.startPgpool(
-                        dir, List.of(database.url(), standby.url()), "write_function_list = '" + writeFunctions + "'");
+                DatabaseServer pgpool =
+                        DatabaseServer.startPgpool(dir, List.of(database.url(), standby.url()), setting);
                 Connection connection = new TestDatabase(pgpool.url()).connect()) {
             AdvisoryFence fence = new AdvisoryFence(() -> LONG, Duration.ofSeconds(10), true);
             assertThat(DatabaseId.of(connection)).as("also for the outbox").isEqualTo(DatabaseId.of(connect()));
-            if (writeFunctions.equals("nextval")) {
+            if (remedy != null) {
                 assertThatThrownBy(() -> fence.check(connection, () -> true))
                         .isInstanceOf(SQLFeatureNotSupportedException.class)
-                        .hasMessageContaining("write_function_list");
+                        .hasMessageContaining(remedy);
                 assertThatThrownBy(() -> begin(fence, connection, new Lease()))
                         .isInstanceOf(SQLFeatureNotSupportedException.class);
                 return;
@@ -316,6 +324,18 @@ class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
                 assertThatThrownBy(former::commit).isInstanceOf(SQLException.class);
             }
             begin(fence, connection, new Lease()).commit();
+        }
+    }
+
+    @Test
+    void aPgpoolThatBalancesNothingMayHaveAnySettings(@TempDir Path dir) throws Exception {
+        String[] settings = {
+            "load_balance_mode = off", "disable_load_balance_on_write = off", "write_function_list = 'f'"
+        };
+        try (DatabaseServer pgpool = DatabaseServer.startPgpool(dir, List.of(database.url()), settings);
+                Connection connection = new TestDatabase(pgpool.url()).connect()) {
+            begin(new AdvisoryFence(() -> LONG, LONG, true), connection, new Lease())
+                    .commit();
         }
     }
 }
