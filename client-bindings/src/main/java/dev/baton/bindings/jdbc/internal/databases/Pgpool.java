@@ -96,10 +96,11 @@ record Pgpool(Map<String, String> settings) {
         return settings.getOrDefault(name, "");
     }
 
+    /** Like Pgpool-II, this takes a space after a comma for a part of the next pattern. */
     private static boolean matches(String patterns, String function) {
         return Stream.of(patterns.split(",")).anyMatch(pattern -> {
             try {
-                return Pattern.compile(pattern.strip(), Pattern.CASE_INSENSITIVE)
+                return Pattern.compile(pattern, Pattern.CASE_INSENSITIVE)
                         .matcher(function)
                         .matches();
             } catch (PatternSyntaxException e) {

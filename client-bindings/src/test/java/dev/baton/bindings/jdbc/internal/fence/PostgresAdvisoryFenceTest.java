@@ -262,7 +262,8 @@ class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             load_balance_mode = on                             |
-            write_function_list = 'nextval, pg_.*advisory.*'   |
+            write_function_list = 'nextval,pg_.*advisory.*'    |
+            write_function_list = 'nextval, pg_.*advisory.*'   | write_function_list
             read_only_function_list = 'inet_server_port'       |
             disable_load_balance_on_write = always             |
             write_function_list = 'nextval,pg_advisory.*'      | write_function_list
