@@ -105,6 +105,16 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-jdbc</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.r2dbc</groupId>
+      <artifactId>r2dbc-spi</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-orm</artifactId>
       <optional>true</optional>
@@ -312,6 +322,7 @@
                     <include>org.springframework:spring-test</include>
                     <include>org.springframework:spring-tx</include>
                     <include>org.springframework:spring-jdbc</include>
+                    <include>io.r2dbc:r2dbc-spi</include>
                     <include>org.springframework:spring-orm</include>
                     <include>jakarta.persistence:jakarta.persistence-api</include>
                     <include>net.javacrumbs.shedlock:shedlock-core</include>

@@ -1,10 +1,12 @@
 package dev.baton.spring.autoconfigure;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.aot.hint.TypeReference;
 import org.springframework.boot.autoconfigure.ssl.SslProperties;
 import org.springframework.boot.context.properties.bind.BindableRuntimeHintsRegistrar;
 import org.springframework.util.ClassUtils;
@@ -34,9 +36,22 @@ final class BatonRuntimeHints implements RuntimeHintsRegistrar {
         hints.resources().registerPattern("dev/baton/bindings/jdbc/*.sql");
         TRANSACTION_MANAGERS.forEach(
                 name -> hints.reflection().registerTypeIfPresent(loader, name, MemberCategory.INVOKE_PUBLIC_METHODS));
-        // The fence asks through PostgreSQL's driver whether Pgpool-II is in use.
+        // The fence wraps data sources, connections and statements.
+        for (String name : List.of("Connection", "Statement", "PreparedStatement", "CallableStatement")) {
+            hints.proxies().registerJdkProxy(TypeReference.of("java.sql." + name));
+        }
+        hints.proxies()
+                .registerJdkProxy(Stream.of(
+                                "javax.sql.DataSource",
+                                "dev.baton.spring.fence.DataSourceProxies$Fenced",
+                                "org.springframework.aop.SpringProxy",
+                                "org.springframework.aop.framework.Advised",
+                                "org.springframework.core.DecoratingProxy")
+                        .map(TypeReference::of)
+                        .toArray(TypeReference[]::new));
+        // It asks PostgreSQL's driver for the state of a transaction, and whether Pgpool-II is in use.
         hints.reflection()
-                .registerTypeIfPresent(loader, "org.postgresql.jdbc.PgConnection")
+                .registerTypeIfPresent(loader, "org.postgresql.jdbc.PgConnection", MemberCategory.INVOKE_PUBLIC_METHODS)
                 .registerTypeIfPresent(loader, "org.postgresql.jdbc.PgStatement", MemberCategory.INVOKE_PUBLIC_METHODS);
         // Queues call the JSON mapper by reflection.
         List.of(

@@ -2,12 +2,16 @@ package dev.baton.spring.fence;
 
 import dev.baton.bindings.jdbc.internal.fence.AdvisoryFence;
 import dev.baton.client.BatonClient;
+import dev.baton.spring.annotation.TestLease;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.jdbc.ManagedDataSource;
 import dev.baton.spring.transaction.Fence;
+import dev.baton.spring.transaction.Transactions;
+import jakarta.persistence.EntityManagerFactory;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,16 +22,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionManager;
-import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Creates the fences of an application that does not set {@code baton.fence.enabled}, and decides what happens where
- * there can be none. Locks and leaders promise exclusion, so they are refused. Jobs and listeners run without.
+ * Decides which data sources of an application that does not set {@code baton.fence.enabled} are fenced, and what happens
+ * where there can be no fence. Locks and leaders promise exclusion, so they are refused. Jobs and listeners run without.
  */
 final class DefaultFences implements Fence.Factory {
     private static final Logger LOG = LoggerFactory.getLogger(DefaultFences.class);
@@ -37,19 +42,27 @@ final class DefaultFences implements Fence.Factory {
             + BatonFenceProperties.MANAGERS + ", or set " + Fence.ENABLED + "=false. Without a fence, a former holder"
             + " can overwrite its successor's update, unless you check its fencing token yourself.";
 
-    private final ListableBeanFactory beans;
+    private static final String JTA = "JTA does not show where a connection's transaction ends";
+    private static final String USE_A_BEAN =
+            "Route its connections through a bean that is declared with the type DataSource";
+
+    final AdvisoryFence fence;
+    private final ConfigurableListableBeanFactory beans;
     private final BatonFenceProperties properties;
-    private final AdvisoryFence fence;
+
+    /** By the bean name of the data source, so that the next pool of a scoped bean goes on from the last. */
+    private final Map<String, FencedSource> sources = new ConcurrentHashMap<>();
 
     /** By the bean name of the manager. */
     private final Map<String, Fence> fences = new ConcurrentSkipListMap<>();
 
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean checked = new AtomicBoolean();
+    private volatile boolean hasJta;
     private volatile boolean required;
     private volatile boolean initialized;
 
-    DefaultFences(ListableBeanFactory beans, BatonFenceProperties properties) {
+    DefaultFences(ConfigurableListableBeanFactory beans, BatonFenceProperties properties) {
         this.beans = beans;
         this.properties = properties;
         SingletonSupplier<BatonClient> client = SingletonSupplier.of(() -> beans.getBean(BatonClient.class));
@@ -66,30 +79,56 @@ final class DefaultFences implements Fence.Factory {
         if (!properties.selects(name)) {
             return null;
         }
+        hasJta |= manager instanceof JtaTransactionManager && selectsAll();
         ManagedDataSource managed = ManagedDataSource.of(manager);
-        String problem = managed == null ? ConnectionHandling.problemWithoutDataSource(manager) : null;
-        Fence created = managed != null
-                ? new DefaultFence(this, fence, name, managed)
-                : problem == null ? null : new Unfenceable(this, name, problem);
+        Fence created = null;
+        if (managed != null) {
+            created = ManagerCheck.of(this, name, managed);
+        } else if (manager instanceof JtaTransactionManager) {
+            created = new Unfenceable(this, name, JTA);
+        } else if (Transactions.hasJpa()
+                && manager instanceof ResourceTransactionManager single
+                && single.getResourceFactory() instanceof EntityManagerFactory) {
+            created = new Unfenceable(this, name, "its EntityManagerFactory has no DataSource. " + USE_A_BEAN);
+        }
         if (created != null) {
             fences.put(name, created);
         }
         return created;
     }
 
-    /** Stands in for the fence of a manager whose connections are out of reach. */
+    /** Stands in for the check of a manager whose connections are out of reach. */
     private record Unfenceable(DefaultFences fences, String name, String problem) implements Fence {
         @Override
         public void takeOver(TransactionExecution transaction) {
-            if (!DefaultFence.realLeases().isEmpty()) {
-                fences.refuseIfRequired(name, problem, null);
+            if (hasLease(LeaseScope.current()) && fences.refusalOf(name, problem) instanceof String message) {
+                throw new CannotCreateTransactionException(message);
             }
         }
+    }
 
-        @Override
-        public Raised raise(DefaultTransactionStatus transaction) {
-            return Raised.NONE;
-        }
+    FencedSource source(String name) {
+        return sources.computeIfAbsent(name, absent -> new FencedSource(this, name));
+    }
+
+    boolean selectsAll() {
+        return properties.transactionManagers().isEmpty();
+    }
+
+    /** Returns whether a data source wraps its connections. */
+    boolean isActing(FencedSource source) {
+        return selectsAll() ? !hasJta : source.manager != null;
+    }
+
+    /** Returns a new list of this thread's leases. */
+    List<ThreadLease> leases() {
+        return ThreadLease.current(beans);
+    }
+
+    String whyNotWrapped() {
+        return hasJta
+                ? "another manager uses JTA, and " + JTA
+                : "its connections do not come from a DataSource bean that Baton could wrap. " + USE_A_BEAN;
     }
 
     @Override
@@ -125,7 +164,7 @@ final class DefaultFences implements Fence.Factory {
             throw new BatonConfigurationException(Fence.ENABLED, null, reason(name, unfenceable.problem()), REMEDY);
         }
         try {
-            ((DefaultFence) candidate).check();
+            ((ManagerCheck) candidate).check();
         } catch (ExecutionException | TimeoutException e) {
             if (e.getCause() instanceof SQLFeatureNotSupportedException refusal) {
                 throw new BatonConfigurationException(
@@ -139,27 +178,48 @@ final class DefaultFences implements Fence.Factory {
         }
     }
 
+    /** Returns whether a scope has a real lease. The locks of the registry and of ShedLock have no scope. */
+    static boolean hasLease(@Nullable LeaseScope innermost) {
+        return innermost != null && (!(innermost.lease() instanceof TestLease) || hasLease(innermost.outer()));
+    }
+
     /** Returns whether the transactions in a scope must not run without a fence. */
     private boolean isRequiredIn(@Nullable LeaseScope innermost) {
         for (LeaseScope scope = innermost; scope != null; scope = scope.outer()) {
-            if (required || (scope.holder() != null && scope.holder().isTask())) {
+            if (scope.holder() != null && scope.holder().isTask()) {
                 return true;
             }
         }
-        return false;
+        return required && hasLease(innermost);
     }
 
-    /** Fails the transaction that this thread is beginning on a manager without a fence, if its leases require one. */
-    void refuseIfRequired(String name, String problem, @Nullable SQLException cause) {
+    /** Returns the message with which this thread's transaction on a manager without a fence fails; null if it may go on. */
+    @Nullable
+    String refusalOf(String manager, @Nullable String problem) {
         if (isRequiredIn(LeaseScope.current())) {
-            String message = reason(name, problem) + ". " + REMEDY;
-            throw cause == null
-                    ? new CannotCreateTransactionException(message)
-                    : new CannotCreateTransactionException(message, cause);
+            return reason(manager, problem) + ". " + REMEDY;
         }
-        if (reported.add(name)) {
-            LOG.info("jobs and listeners run without a fence: {}", reason(name, problem));
+        if (reported.add(manager)) {
+            LOG.info("jobs, listeners and other locks run without a fence: {}", reason(manager, problem));
         }
+        return null;
+    }
+
+    /**
+     * Like {@link #refusalOf}, for a statement on a database that cannot be fenced.
+     *
+     * @param needsFence false for a read in auto-commit mode
+     */
+    @Nullable
+    String report(FencedSource source, SQLException refusal, boolean needsFence) {
+        String manager = source.manager;
+        if (manager != null) {
+            return needsFence ? refusalOf(manager, refusal.getMessage()) : null;
+        }
+        if (reported.add(source.name)) {
+            LOG.info("the data source {} is not fenced: {}", source.name, refusal.getMessage());
+        }
+        return null;
     }
 
     private static String reason(String name, @Nullable String problem) {

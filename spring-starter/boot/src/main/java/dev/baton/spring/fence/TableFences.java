@@ -112,7 +112,7 @@ final class TableFences implements Fence.Factory, SmartLifecycle {
         }
         OpenInView.requireExplicit(beans);
         fenced.values().stream()
-                .map(ConnectionHandling::lazyRouterOf)
+                .map(LazyRouting::routerOf)
                 .filter(Objects::nonNull)
                 .distinct()
                 .forEach(TableFences::warnOfLazyRouting);

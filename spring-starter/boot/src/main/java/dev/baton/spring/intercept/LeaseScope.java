@@ -2,7 +2,9 @@ package dev.baton.spring.intercept;
 
 import dev.baton.recipes.FencedLease;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,13 +52,15 @@ public record LeaseScope(
 
     /** Returns the leases of a scope and of those around it, outermost first. */
     public static List<FencedLease> leases(@Nullable LeaseScope innermost) {
-        List<FencedLease> leases = new ArrayList<>();
+        if (innermost == null) {
+            return new ArrayList<>();
+        }
+        SequencedSet<FencedLease> leases = new LinkedHashSet<>();
         for (LeaseScope scope = innermost; scope != null; scope = scope.outer()) {
             // Nested calls with the same lock share a lease. List it only once, at its outermost position.
-            leases.remove(scope.lease());
-            leases.add(0, scope.lease());
+            leases.addFirst(scope.lease());
         }
-        return leases;
+        return new ArrayList<>(leases);
     }
 
     /** Runs a method on this thread with the given lease as the current one. */

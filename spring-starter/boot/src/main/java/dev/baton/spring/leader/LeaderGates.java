@@ -82,7 +82,7 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
     /** Checks an annotated method, and registers its election. */
     void add(Method method) {
         LeaderOnlyCheck.check(method);
-        Fences.require(beans);
+        Fences.require(beans, method);
         String name = name(method);
         if (ready.isDone()) {
             join(name);
@@ -239,11 +239,14 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
         return null;
     }
 
-    /** Rejects a call that would join its caller's transaction, which began too early to be fenced. */
+    /** Tells the caller's transaction about the leadership. With the fence table, it began too early to be fenced. */
     private static void requireFenceable(Leadership leadership, GuardedCall call) {
         TransactionState state = TransactionState.checkedFor(call);
         if (state != TransactionState.NONE && TrackedTransaction.isUnfenced(leadership)) {
             CallKind.UNFENCED_LEADER.check(state, call.describe());
+        }
+        if (state == TransactionState.OPEN) {
+            TrackedTransaction.join(leadership);
         }
     }
 

@@ -65,7 +65,7 @@ final class ClusterLockInterceptor extends CachedExpressionEvaluator implements 
      */
     void check(Class<?> type, Method method) {
         OpenInView.requireExplicit(beans);
-        Fences.require(beans);
+        Fences.require(beans, method);
         ListenerCheck.check(beans, ClusterLock.class, type, method);
         ProxyCheck.checkWorkStaysInLock(type, method, ClusterLock.class);
         ClusterLock lock = annotationOf(method);

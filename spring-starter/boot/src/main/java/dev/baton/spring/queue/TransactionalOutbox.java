@@ -39,6 +39,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Writes items and tasks to a {@link JdbcOutbox} in Spring's transactions, and runs its relay. Thread-safe. */
@@ -256,7 +257,7 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
         TrackedTransaction own = TrackedTransaction.bound().stream()
                 .filter(transaction -> {
                     ManagedDataSource managed = ManagedDataSource.of(transaction.manager());
-                    return managed != null && managed.source().equals(source);
+                    return managed != null && bare(managed.source()).equals(bare(source));
                 })
                 .findFirst()
                 .orElse(null);
@@ -264,6 +265,11 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
             CallKind.OUTBOX_ELSEWHERE.check(TransactionState.current(), subject);
         }
         return own;
+    }
+
+    /** A manager whose data source is no bean has a proxy of the fence around it. */
+    private static Object bare(DataSource source) {
+        return TransactionSynchronizationUtils.unwrapResourceIfNecessary(source);
     }
 
     /** Writes a row with the current trace context, and wakes the relay once the row has been committed. */

@@ -5,16 +5,21 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 
-/** The database fence of one transaction manager, which the {@link TransactionGuard} calls for each new transaction. */
+/**
+ * A transaction manager's part in the database fence, which the {@link TransactionGuard} calls for each new transaction.
+ * The table works here. The default fence works on the connection, and only checks here that it is in place.
+ */
 public interface Fence {
     String ENABLED = "baton.fence.enabled";
     String FACTORY_BEAN_NAME = "batonTransactionFences";
 
     /** Fences off the previous holders of this thread's leases, before the transaction begins. */
-    void takeOver(TransactionExecution transaction);
+    default void takeOver(TransactionExecution transaction) {}
 
     /** Fences a transaction that has just begun. If that fails, it rolls the transaction back. */
-    Raised raise(DefaultTransactionStatus transaction);
+    default Raised raise(DefaultTransactionStatus transaction) {
+        return Raised.NONE;
+    }
 
     /** Returns whether {@code @LeaderOnly} is refused in a transaction that began outside the leadership. */
     default boolean refusesLateLeader() {
@@ -27,9 +32,6 @@ public interface Fence {
 
         /** Throws if the transaction must not commit. */
         default void beforeCommit() {}
-
-        /** Called at least once after the transaction has ended, while it still has its connection. */
-        default void release() {}
     }
 
     /** Provides the fences. There is a bean only with spring-jdbc. */

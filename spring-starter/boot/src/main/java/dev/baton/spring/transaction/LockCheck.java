@@ -5,6 +5,7 @@ import dev.baton.client.event.ConnectionState;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.lock.LockHandle;
+import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -44,7 +45,7 @@ public final class LockCheck implements TransactionSynchronization {
      */
     public static Runnable start(Object owner, BatonClient client, LockHandle handle) {
         LockCheck check = new LockCheck(owner, client, handle);
-        Queue<LockCheck> checks = ofThread();
+        Queue<LockCheck> checks = queue();
         checks.add(check);
         TransactionSynchronizationManager.unbindResourceIfPossible(KEY);
         TransactionSynchronizationManager.bindResource(KEY, checks);
@@ -59,7 +60,7 @@ public final class LockCheck implements TransactionSynchronization {
 
     /** Stops a check for this thread's future transactions. The open ones keep it, because they relied on the lock. */
     static void stop(Object owner) {
-        ofThread().removeIf(check -> check.owner.equals(owner));
+        queue().removeIf(check -> check.owner.equals(owner));
         unbindIfEmpty();
     }
 
@@ -71,13 +72,29 @@ public final class LockCheck implements TransactionSynchronization {
 
     /** Adds this thread's checks to the current transaction, which ignores those that it already has. */
     static void addToTransaction(ConfigurableBeanFactory beans) {
-        if (TransactionSynchronizationManager.hasResource(KEY)) {
-            // A lock that was never unlocked must not fail the thread's next application, as in a test suite. But a
-            // task that goes on while its own application shuts down has lost its lock.
-            ofThread().removeIf(check -> !isOpen(check.client) && !hasClosedClient(beans));
-            ofThread().forEach(TransactionSynchronizationManager::registerSynchronization);
-            unbindIfEmpty();
+        ofThread(beans).forEach(TransactionSynchronizationManager::registerSynchronization);
+    }
+
+    /** Returns the checks of the locks that this thread holds. */
+    public static Collection<LockCheck> ofThread(ConfigurableBeanFactory beans) {
+        if (!TransactionSynchronizationManager.hasResource(KEY)) {
+            return List.of();
         }
+        // A lock that was never unlocked must not fail the thread's next application, as in a test suite. But a task
+        // that goes on while its own application shuts down has lost its lock.
+        Queue<LockCheck> checks = queue();
+        checks.removeIf(check -> !isOpen(check.client) && !hasClosedClient(beans));
+        unbindIfEmpty();
+        return checks;
+    }
+
+    public LockHandle handle() {
+        return handle;
+    }
+
+    /** Returns false for ShedLock's lock. */
+    public boolean isOfRegistry() {
+        return owner instanceof ThreadLock;
     }
 
     private static boolean hasClosedClient(ConfigurableBeanFactory beans) {
@@ -91,13 +108,13 @@ public final class LockCheck implements TransactionSynchronization {
     }
 
     @SuppressWarnings("unchecked") // only this class binds the key
-    private static Queue<LockCheck> ofThread() {
+    private static Queue<LockCheck> queue() {
         Object bound = TransactionSynchronizationManager.getResource(KEY);
         return bound == null ? new ConcurrentLinkedQueue<>() : (Queue<LockCheck>) bound;
     }
 
     private static void unbindIfEmpty() {
-        if (ofThread().isEmpty()) {
+        if (queue().isEmpty()) {
             TransactionSynchronizationManager.unbindResourceIfPossible(KEY);
         }
     }

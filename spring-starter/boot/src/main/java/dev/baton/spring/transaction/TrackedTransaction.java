@@ -3,7 +3,9 @@ package dev.baton.spring.transaction;
 import dev.baton.recipes.FencedLease;
 import dev.baton.spring.intercept.LeaseScope;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeansException;
@@ -45,6 +47,12 @@ public final class TrackedTransaction implements TransactionSynchronization {
 
     private int registered;
 
+    /** The leaderships whose methods have joined the transaction. */
+    private final Set<FencedLease> leaderships = new LinkedHashSet<>();
+
+    /** The registry and ShedLock locks that it has relied on. Null until it is about to commit. */
+    private @Nullable List<LockCheck> lockChecks;
+
     /** Whether Spring has set the callbacks aside, which it does for any inner transaction of any manager. */
     private boolean callbacksSuspended;
 
@@ -81,9 +89,33 @@ public final class TrackedTransaction implements TransactionSynchronization {
         }
     }
 
-    /** Lets the fence of a transaction veto its commit. */
-    static void checkFence(TransactionExecution execution) {
-        all().stream().filter(one -> one.status == execution).forEach(one -> one.raised.beforeCommit());
+    /** Lets the fence of a transaction veto its commit, and shows the locks that it has relied on to its connection. */
+    static void beforeCommit(TransactionExecution execution, List<LockCheck> locks) {
+        for (TrackedTransaction one : all()) {
+            if (one.status == execution) {
+                one.raised.beforeCommit();
+                one.lockChecks = locks;
+            }
+        }
+    }
+
+    /** Returns the innermost transaction if Spring is committing it, and otherwise null. */
+    public static @Nullable TrackedTransaction committing() {
+        List<TrackedTransaction> all = all();
+        return all.isEmpty() || all.getFirst().lockChecks == null || all.getFirst().ended ? null : all.getFirst();
+    }
+
+    public List<LockCheck> lockChecks() {
+        return lockChecks == null ? List.of() : lockChecks;
+    }
+
+    public Set<FencedLease> leaderships() {
+        return leaderships;
+    }
+
+    /** Notes that a leader's method joins this thread's transactions. */
+    public static void join(FencedLease leadership) {
+        bound().forEach(transaction -> transaction.leaderships.add(leadership));
     }
 
     static void forget(TransactionExecution execution, boolean committed) {
@@ -92,7 +124,6 @@ public final class TrackedTransaction implements TransactionSynchronization {
             if (all.get(i).status == execution) {
                 TrackedTransaction ended = all.remove(i);
                 ended.committed = committed;
-                ended.raised.release(); // in case the transaction has no callbacks
                 break;
             }
         }
@@ -270,13 +301,11 @@ public final class TrackedTransaction implements TransactionSynchronization {
     @Override
     public void afterCommit() {
         ended = true;
-        raised.release();
         afterCommit.run();
     }
 
     @Override
     public void afterCompletion(int outcome) {
         ended = true;
-        raised.release();
     }
 }

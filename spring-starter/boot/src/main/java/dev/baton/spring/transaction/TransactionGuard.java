@@ -164,15 +164,15 @@ public final class TransactionGuard implements BeanPostProcessor, PriorityOrdere
         /** Repeats the checks after the application's synchronizations and JPA's updates, which can both take long. */
         @Override
         public void beforeCommit(TransactionExecution transaction) {
-            checkLeases(transaction);
-            TrackedTransaction.checkFence(transaction);
+            TrackedTransaction.beforeCommit(transaction, checkLeases(transaction));
         }
 
-        private void checkLeases(TransactionExecution transaction) {
+        /** Returns the transaction's registry and ShedLock locks. */
+        private List<LockCheck> checkLeases(TransactionExecution transaction) {
             if (!(transaction instanceof TransactionStatus status)
                     || !status.isNewTransaction()
                     || !TransactionSynchronizationManager.isSynchronizationActive()) {
-                return;
+                return List.of();
             }
             List<TransactionSynchronization> checks = TransactionSynchronizationManager.getSynchronizations().stream()
                     .filter(CommitCheck.class::isInstance)
@@ -183,6 +183,7 @@ public final class TransactionGuard implements BeanPostProcessor, PriorityOrdere
             }
             checks.forEach(check -> check.beforeCommit(status.isReadOnly()));
             locks.forEach(LockCheck::requireHeld);
+            return locks;
         }
     }
 

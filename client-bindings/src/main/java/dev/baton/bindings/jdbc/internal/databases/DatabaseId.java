@@ -42,6 +42,12 @@ public record DatabaseId(String server, String start, String catalog) {
     }
 
     private static DatabaseId recall(Connection connection, boolean anyCatalog) throws SQLException {
+        DatabaseId known = known(connection, anyCatalog);
+        return known == null ? query(connection) : known;
+    }
+
+    /** Returns null if the database would have to be asked. */
+    static @Nullable DatabaseId known(Connection connection, boolean anyCatalog) throws SQLException {
         DriverSession session = Dialect.of(connection).sessionOf(connection);
         if (session != null) {
             Known known = KNOWN.get(session.key());
@@ -49,7 +55,7 @@ public record DatabaseId(String server, String start, String catalog) {
                 return known.id();
             }
         }
-        return query(connection);
+        return null;
     }
 
     /** Asks the database, and remembers the answer for {@link #of}. */

@@ -3,10 +3,13 @@ package dev.baton.bindings.jdbc.internal.databases;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -33,15 +36,22 @@ public abstract sealed class DatabaseLocks permits PostgresLocks, MySqlLocks {
      * Returns the locks of the database to which a connection leads.
      *
      * @param afresh whether to ask the database who it is, even if the connection is known
+     * @param empty whether the application has sent nothing in the connection's transaction, which may then be committed
      * @throws SQLFeatureNotSupportedException if the database or the driver cannot be fenced
      */
-    public static DatabaseLocks of(Connection connection, boolean afresh) throws SQLException {
+    public static DatabaseLocks of(Connection connection, boolean afresh, boolean empty) throws SQLException {
         Dialect.of(connection).requireNoReplay(connection);
         try {
-            DatabaseId database = afresh ? DatabaseId.query(connection) : DatabaseId.of(connection);
+            // The names of the locks do not depend on the current catalog.
+            DatabaseId known = afresh ? null : DatabaseId.known(connection, /* anyCatalog= */ true);
+            Step<DatabaseId> identify = () -> DatabaseId.query(connection);
             return switch (Product.of(connection)) {
-                case POSTGRESQL -> new PostgresLocks(connection, database);
-                case MYSQL -> MySqlLocks.of(connection, database);
+                case POSTGRESQL ->
+                    new PostgresLocks(
+                            connection,
+                            known == null ? PostgresTransactions.apart(connection, empty, identify) : known,
+                            empty);
+                case MYSQL -> MySqlLocks.of(connection, known == null ? identify.run() : known);
                 case H2 -> throw new SQLFeatureNotSupportedException("H2 has no advisory locks");
             };
         } catch (SQLException e) {
@@ -104,8 +114,9 @@ public abstract sealed class DatabaseLocks permits PostgresLocks, MySqlLocks {
      *
      * @param clock read after the locks were taken
      * @param session the database's number for the connection
+     * @param tookSnapshot whether the transaction's later statements will see only what this one saw
      */
-    public record Reply(Outcome outcome, Reading clock, long session) {}
+    public record Reply(Outcome outcome, Reading clock, long session, boolean tookSnapshot) {}
 
     /**
      * A session that holds a lock.
@@ -116,15 +127,6 @@ public abstract sealed class DatabaseLocks permits PostgresLocks, MySqlLocks {
      * @param idleMillis how long it has been waiting for its client; -1 if it is busy, or if its state is hidden
      */
     public record Blocker(long session, String mark, String description, boolean spared, long idleMillis) {}
-
-    /** What a pass is worth in a transaction that has just begun. */
-    public enum LatePass {
-        /** The database is a replica. */
-        NEEDLESS,
-        IN_TIME,
-        /** The transaction has its snapshot, so it would not see the commits that it has waited for. */
-        TOO_LATE
-    }
 
     @FunctionalInterface
     public interface Step<T> {
@@ -150,18 +152,22 @@ public abstract sealed class DatabaseLocks permits PostgresLocks, MySqlLocks {
     /** Takes and frees a lock with an unused key. The outcome is {@code GRANTED} if the database has really locked it. */
     abstract Reply probe(long key) throws SQLException;
 
-    /** Checks that no session holds any of the keys. Outside auto-commit mode, it may hold them until the commit. */
+    /** Checks that no other session holds any of the keys. */
     public abstract Reply tryPass(List<Long> keys) throws SQLException;
 
     /** Waits until {@link #tryPass} is worth repeating, for about a second at most. */
     public abstract void awaitPass(List<Long> keys) throws SQLException;
 
-    public abstract LatePass latePass() throws SQLException;
-
-    /** Returns whether another identity may be that of this database before a restart or a failover. */
-    public boolean mayHaveBeen(DatabaseId earlier) {
-        return false;
+    /** Returns whether the locks end with their transaction. Others need {@link #release}. */
+    public final boolean endWithTransaction() {
+        return slots() == 0;
     }
+
+    /**
+     * Does {@link #tryPass} and {@link #tryShare} in one round trip, which needs a transaction if the locks end with it.
+     * It may take the locks even if the pass is blocked.
+     */
+    public abstract Reply tryPassAndShare(List<Long> keys, List<Lock> locks) throws SQLException;
 
     /** Takes locks for the connection's transaction. Call {@link #release} afterwards, whatever has happened. */
     public abstract Reply tryShare(List<Lock> locks) throws SQLException;
@@ -192,13 +198,31 @@ public abstract sealed class DatabaseLocks permits PostgresLocks, MySqlLocks {
     /** Runs a step so that neither its locks nor its failure affect the connection's transaction, if there is one. */
     public abstract <T> T apart(Step<T> step) throws SQLException;
 
-    /** Runs a query for a flag that is null on another database, the clock in milliseconds, and the session. */
+    /**
+     * Runs queries for a flag that is null on another database, the clock in milliseconds, the session, and whether a
+     * snapshot was taken. The reply is the last one, or the first that was not granted.
+     */
     final Reply attempt(String sql, List<?> parameters) throws SQLException {
         long sent = nowMillis();
-        return queryOne(sql, parameters, row -> {
-            Outcome outcome = row.getBoolean(1) ? Outcome.GRANTED : row.wasNull() ? Outcome.ELSEWHERE : Outcome.BLOCKED;
-            return new Reply(outcome, new Reading(sent, row.getLong(2), nowMillis()), row.getLong(3));
-        });
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < parameters.size(); i++) {
+                statement.setObject(i + 1, parameters.get(i));
+            }
+            Reply reply = null;
+            boolean rows = statement.execute();
+            for (; rows || statement.getUpdateCount() >= 0; rows = statement.getMoreResults()) {
+                if (rows && (reply == null || reply.outcome() == Outcome.GRANTED)) {
+                    reply = replyOf(statement.getResultSet(), sent);
+                }
+            }
+            return Objects.requireNonNull(reply);
+        }
+    }
+
+    private static Reply replyOf(ResultSet row, long sent) throws SQLException {
+        row.next();
+        Outcome outcome = row.getBoolean(1) ? Outcome.GRANTED : row.wasNull() ? Outcome.ELSEWHERE : Outcome.BLOCKED;
+        return new Reply(outcome, new Reading(sent, row.getLong(2), nowMillis()), row.getLong(3), row.getBoolean(4));
     }
 
     /** Repeats a call with one parameter for each argument. */

@@ -3,6 +3,7 @@ package dev.baton.bindings.jdbc.internal.databases;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Answers the starter's questions about a database, which need not be a supported one. None of them sends a statement. */
 public final class Databases {
@@ -26,18 +27,36 @@ public final class Databases {
         return urlOf(connection).startsWith("jdbc:h2:mem:");
     }
 
-    /** Returns whether the fence's locks outlive a transaction, so that their release needs its connection. */
-    public static boolean hasSessionLocks(Connection connection) throws SQLException {
-        return isMySql(connection);
+    /** Returns whether the fence's locks need a transaction, and end with it. Others belong to the session. */
+    public static boolean hasTransactionLocks(Connection connection) throws SQLException {
+        return productOf(connection) == Product.POSTGRESQL;
     }
 
-    private static boolean isMySql(Connection connection) throws SQLException {
-        return Product.named(connection.getMetaData().getDatabaseProductName()) == Product.MYSQL;
+    /** Requires a database with {@linkplain #hasTransactionLocks transaction locks}. */
+    public static DriverTransaction transactionOf(Connection connection) {
+        return PostgresTransactions.stateOf(connection);
+    }
+
+    /** Returns a key for what is known about a database. It can contain a password. */
+    public static String keyOf(Connection connection) throws SQLException {
+        return connection.getMetaData().getDatabaseProductName() + " " + urlOf(connection);
+    }
+
+    private static @Nullable Product productOf(Connection connection) throws SQLException {
+        return Product.named(connection.getMetaData().getDatabaseProductName());
     }
 
     private static String urlOf(Connection connection) throws SQLException {
-        return isMySql(connection)
-                ? MySqlDialect.urlOf(connection)
-                : String.valueOf(connection.getMetaData().getURL());
+        Product product = productOf(connection);
+        try {
+            return product == Product.MYSQL
+                    ? MySqlDialect.urlOf(connection)
+                    : String.valueOf(connection.getMetaData().getURL());
+        } catch (SQLException e) {
+            if (product != null) {
+                throw e;
+            }
+            return ""; // the drivers of some warehouses implement little of the metadata
+        }
     }
 }

@@ -83,9 +83,9 @@ final class MySqlLocks extends DatabaseLocks {
     }
 
     private Reply attemptAt(String locking, List<String> names) throws SQLException {
-        // NOW() would be the time at which the statement began.
+        // NOW() would be the time at which the statement began. InnoDB takes no snapshot before a read of a table.
         String sql = "SELECT CASE WHEN " + DIALECT.serverExpression() + " = ? THEN IFNULL(" + locking
-                + ", 0) END, CAST(UNIX_TIMESTAMP(SYSDATE(3)) * 1000 AS SIGNED), CONNECTION_ID()";
+                + ", 0) END, CAST(UNIX_TIMESTAMP(SYSDATE(3)) * 1000 AS SIGNED), CONNECTION_ID(), 0";
         List<String> parameters = new ArrayList<>(List.of(database.server()));
         parameters.addAll(names);
         Reply reply = attempt(sql, parameters);
@@ -140,7 +140,16 @@ final class MySqlLocks extends DatabaseLocks {
     @Override
     public Reply tryPass(List<Long> keys) throws SQLException {
         List<String> names = allNames(keys);
-        return attemptAt(each(names, "IS_FREE_LOCK(?)", " AND "), names);
+        // The connection's transaction may still hold a slot for an earlier lease.
+        return attemptAt(each(names, "IFNULL(IS_USED_LOCK(?) = CONNECTION_ID(), 1)", " AND "), names);
+    }
+
+    @Override
+    public Reply tryPassAndShare(List<Long> keys, List<Lock> locks) throws SQLException {
+        List<String> free = allNames(keys);
+        return attemptAt(
+                each(free, "IS_FREE_LOCK(?)", " AND ") + " AND " + each(locks, "GET_LOCK(?, 0)", " AND "),
+                Stream.concat(free.stream(), names(locks).stream()).toList());
     }
 
     @Override
@@ -161,12 +170,6 @@ final class MySqlLocks extends DatabaseLocks {
                 throw e;
             }
         }
-    }
-
-    /** InnoDB takes its snapshot at the first read of a table. */
-    @Override
-    public LatePass latePass() {
-        return LatePass.IN_TIME;
     }
 
     @Override

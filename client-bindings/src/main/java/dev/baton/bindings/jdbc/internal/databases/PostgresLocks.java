@@ -3,7 +3,6 @@ package dev.baton.bindings.jdbc.internal.databases;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,13 +24,18 @@ final class PostgresLocks extends DatabaseLocks {
     private static final String IDLE_MILLIS = " CASE WHEN a.state LIKE 'idle in transaction%'"
             + " THEN CAST(date_part('epoch', clock_timestamp() - a.state_change) * 1000 AS bigint) ELSE -1 END";
 
-    PostgresLocks(Connection connection, DatabaseId database) {
+    /** Whether the application has sent nothing in the connection's transaction. */
+    private final boolean empty;
+
+    PostgresLocks(Connection connection, DatabaseId database, boolean empty) {
         super(connection, database);
+        this.empty = empty;
     }
 
     private static String select(String locking) {
         return "SELECT CASE WHEN " + DIALECT.serverExpression() + " = ? THEN " + locking + " END,"
-                + " CAST(date_part('epoch', clock_timestamp()) * 1000 AS bigint), pg_backend_pid()";
+                + " CAST(date_part('epoch', clock_timestamp()) * 1000 AS bigint), pg_backend_pid(),"
+                + " current_setting('transaction_isolation') NOT IN ('read committed', 'read uncommitted')";
     }
 
     /** Has a parameter for each key. With an array, the server would plan the statement anew each time. */
@@ -46,9 +50,13 @@ final class PostgresLocks extends DatabaseLocks {
     }
 
     private Reply attemptAt(String sql, List<Long> keys) throws SQLException {
+        return attempt(sql, parametersOf(keys));
+    }
+
+    private List<Object> parametersOf(List<Long> keys) {
         List<Object> parameters = new ArrayList<>(List.of(database.server()));
         parameters.addAll(keys);
-        return attempt(sql, parameters);
+        return parameters;
     }
 
     /** Without Pgpool-II, the database logs an error, so ask only once for each server, and before ending a session. */
@@ -82,7 +90,22 @@ final class PostgresLocks extends DatabaseLocks {
 
     @Override
     public Reply tryPass(List<Long> keys) throws SQLException {
-        return attemptAt(EXCLUSIVE.sql(keys), keys);
+        return apart(() -> attemptAt(EXCLUSIVE.sql(keys), keys));
+    }
+
+    /**
+     * The exclusive lock must not last, or it would hold up the lease's other transactions. A lock of the session could be
+     * freed without a savepoint, but would make proxies pin the connection.
+     */
+    @Override
+    public Reply tryPassAndShare(List<Long> keys, List<Lock> locks) throws SQLException {
+        String sql = PostgresTransactions.SAVEPOINT + "; " + EXCLUSIVE.sql(keys) + "; " + PostgresTransactions.UNDO;
+        List<Object> parameters = parametersOf(keys);
+        if (!locks.isEmpty()) {
+            sql += "; " + SHARED.sql(keysOf(locks));
+            parameters.addAll(parametersOf(keysOf(locks)));
+        }
+        return attempt(sql, parameters);
     }
 
     @Override
@@ -97,26 +120,6 @@ final class PostgresLocks extends DatabaseLocks {
                 throw e;
             }
         }
-    }
-
-    @Override
-    public LatePass latePass() throws SQLException {
-        String sql = "SELECT pg_is_in_recovery(), current_setting('transaction_isolation')" + Pgpool.ON_PRIMARY;
-        return queryOne(sql, List.of(), row -> {
-            if (row.getBoolean(1)) {
-                return LatePass.NEEDLESS;
-            }
-            return row.getString(2).startsWith("read ") ? LatePass.IN_TIME : LatePass.TOO_LATE;
-        });
-    }
-
-    @Override
-    public boolean mayHaveBeen(DatabaseId earlier) {
-        return nameOf(earlier).equals(nameOf(database));
-    }
-
-    private static String nameOf(DatabaseId id) {
-        return id.server().substring(0, id.server().lastIndexOf(' ') + 1);
     }
 
     @Override
@@ -192,15 +195,7 @@ final class PostgresLocks extends DatabaseLocks {
 
     @Override
     public <T> T apart(Step<T> step) throws SQLException {
-        if (connection.getAutoCommit()) {
-            return step.run();
-        }
-        Savepoint before = connection.setSavepoint();
-        try {
-            return step.run();
-        } finally {
-            connection.rollback(before);
-        }
+        return PostgresTransactions.apart(connection, empty, step);
     }
 
     private Array array(List<Long> keys) throws SQLException {

@@ -86,6 +86,11 @@ public final class SqlErrors {
                 || hasCode(failure, NEEDS_ROW_LOGGING);
     }
 
+    /** Recognizes an error without a class, with which a database that only imitates another may reject a statement. */
+    public static boolean isUnclassified(SQLException failure) {
+        return hasState(failure, "HY000", "XX000") && !isTimeout(failure) && !isConflict(failure);
+    }
+
     /** Recognizes a script that has failed because other sessions are using or changing its tables. */
     static boolean isBusy(SQLException failure) {
         return isLockTimeout(failure) || hasState(failure, "42S01"); // a table exists, which H2Dialect uses as a mutex

@@ -13,9 +13,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTimeoutException;
+import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -27,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * path}. Thread-safe.
  *
  * <ol>
- *   <li>Before its first transaction on a database, a lease {@linkplain #pass passes} through that lock in exclusive
+ *   <li>Before its first statement on a database, a lease {@linkplain #pass passes} through that lock in exclusive
  *       mode.
- *   <li>Each read-write transaction {@linkplain #raise checks} its lease, takes the lock in shared mode until it ends,
- *       and checks the lease again.
+ *   <li>Before its commit at the latest, each transaction that may write checks its lease, {@linkplain #share shares}
+ *       the lock until it ends, and checks the lease again.
  *   <li>If the database's clock suggests that ours has stopped, the ensemble does the second check.
  *   <li>A holder ends the sessions that block it once it has waited too long, or once they have been idle for a
  *       session timeout.
@@ -69,9 +71,14 @@ public final class AdvisoryFence {
     /** The clocks of the servers whose locks are known to work, by their identity without the catalog. */
     private final Map<List<String>, DatabaseClock> clocks = new ConcurrentHashMap<>();
 
+    /** The classes of the connections that have refused several statements in one text. */
+    final Set<Class<?>> filtered = ConcurrentHashMap.newKeySet();
+
     /** The locks of one transaction. */
-    @FunctionalInterface
     public interface Share {
+        /** Returns whether taking them has fixed the transaction's snapshot. A separate {@link #pass} is then faster. */
+        boolean tookSnapshot();
+
         /**
          * Call this after the commit or the rollback, and before the connection returns to its pool. It throws nothing,
          * and has no effect the second time.
@@ -101,59 +108,51 @@ public final class AdvisoryFence {
      * @throws SQLFeatureNotSupportedException if it cannot be fenced
      */
     public void check(Connection connection, BooleanSupplier beforeAnyLease) throws SQLException {
-        outsideTransaction(connection, () -> {
-            DatabaseLocks locks = DatabaseLocks.of(connection, /* afresh= */ true);
+        limited(connection, () -> {
+            DatabaseLocks locks = DatabaseLocks.of(connection, /* afresh= */ true, /* empty= */ true);
             Reply reply = locks.probe();
             if (reply.outcome() == Outcome.GRANTED && beforeAnyLease.getAsBoolean()) {
                 clocks.putIfAbsent(serverOf(locks), DatabaseClock.beforeAnyLease(reply.clock()));
             }
-            FenceCall.commitIfManual(connection);
         });
     }
 
     /**
-     * Waits for the transactions of former holders, unless the leases have already passed on this database.
+     * Waits for the transactions of former holders, unless the leases have already passed on this database. An empty
+     * transaction stays empty.
      *
-     * @param connection is not in a transaction of the application. If it is not in auto-commit mode, this method commits
+     * @param leases outermost first
      * @throws LockLostException if a lease that has to pass is not held
      * @throws SQLFeatureNotSupportedException if the database cannot be fenced
      * @throws SQLTimeoutException if a transaction is still in the way after the timeout
+     * @throws SQLTransactionRollbackException if the transaction's snapshot is too old
      */
-    public void pass(Connection connection, List<? extends DistributedLease> leases) throws SQLException {
-        outsideTransaction(connection, new FenceCall(this, connection, leases)::passBeforeTransaction);
-    }
-
-    /** Leaves no transaction open after a failure either. */
-    private void outsideTransaction(Connection connection, SqlAction action) throws SQLException {
-        try {
-            limited(connection, action);
-        } catch (SQLException | RuntimeException failure) {
-            try {
-                FenceCall.commitIfManual(connection);
-            } catch (SQLException e) {
-                failure.addSuppressed(e);
-            }
-            throw failure;
-        }
+    public void pass(Connection connection, List<? extends DistributedLease> leases, Progress progress)
+            throws SQLException {
+        limited(connection, () -> new FenceCall(this, connection, leases, progress).run(/* shares= */ false));
     }
 
     /**
-     * Fences a transaction that has not read anything yet. If the leases have passed on another database, as when the
-     * transaction's is chosen late, they pass now. Roll the transaction back if this method throws, which it does like
-     * {@link #pass}.
+     * Fences a transaction, after a {@link #pass} if one is due. It throws like that method, and also if a lease that has
+     * passed is not held.
      *
-     * @param leases outermost first
+     * @param connection may be in auto-commit mode if the database's locks belong to the session
      */
-    public Share raise(Connection connection, List<? extends DistributedLease> leases, boolean readOnly)
+    public Share share(Connection connection, List<? extends DistributedLease> leases, Progress progress)
             throws SQLException {
-        FenceCall call = new FenceCall(this, connection, leases);
+        FenceCall call = new FenceCall(this, connection, leases, progress);
         try {
-            limited(connection, () -> call.raise(readOnly));
+            limited(connection, () -> call.run(/* shares= */ true));
         } catch (Throwable failure) {
             call.release();
             throw failure;
         }
-        return call::release;
+        return call;
+    }
+
+    /** Names the innermost of some leases, for a message. */
+    public static String nameOf(List<? extends DistributedLease> leases) {
+        return leases.getLast() + (leases.size() == 1 ? "" : " and " + (leases.size() - 1) + " more");
     }
 
     private void limited(Connection connection, SqlAction action) throws SQLException {

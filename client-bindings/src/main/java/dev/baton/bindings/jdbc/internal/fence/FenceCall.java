@@ -1,32 +1,35 @@
 package dev.baton.bindings.jdbc.internal.fence;
 
-import dev.baton.bindings.jdbc.internal.databases.DatabaseId;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks;
-import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks.LatePass;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks.Lock;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks.Outcome;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks.Reply;
 import dev.baton.recipes.DistributedLease;
+import dev.baton.recipes.leader.Leadership;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
-import java.sql.SQLTransientException;
+import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One pass or one transaction of the {@link AdvisoryFence}, which explains the steps. Confined to its thread. */
-final class FenceCall {
+/** One pass or one share of the {@link AdvisoryFence}, which explains the steps. Confined to its thread. */
+final class FenceCall implements AdvisoryFence.Share {
+    private static final String SERIALIZATION_FAILURE = "40001";
+
     private final AdvisoryFence fence;
     private final Connection connection;
     private final List<? extends DistributedLease> leases;
+    private final Progress progress;
     private final FenceWait wait;
+    private boolean tookSnapshot;
 
     /** What the transaction holds, or may hold after a failed statement. */
     private @Nullable Taken taken;
 
-    FenceCall(AdvisoryFence fence, Connection connection, List<? extends DistributedLease> leases) {
+    FenceCall(AdvisoryFence fence, Connection connection, List<? extends DistributedLease> leases, Progress progress) {
+        this.progress = progress;
         this.fence = fence;
         this.connection = connection;
         this.leases = leases;
@@ -62,7 +65,7 @@ final class FenceCall {
             if (afresh) {
                 wait.pause("the connection keeps leading to different servers");
             }
-            DatabaseLocks locks = DatabaseLocks.of(connection, afresh);
+            DatabaseLocks locks = DatabaseLocks.of(connection, afresh, progress.empty());
             DatabaseClock clock = fence.clockOf(locks);
             if (clock != null) {
                 return new Place(
@@ -73,68 +76,91 @@ final class FenceCall {
         }
     }
 
-    void passBeforeTransaction() throws SQLException {
-        Place place = locate(/* moved= */ false);
-        if (place.isPassed()) {
-            commitIfManual(connection); // identifying the database may have begun a transaction
-        }
-        while (!pass(place, /* inTransaction= */ false)) {
-            place = locate(/* moved= */ true);
-        }
-    }
-
-    void raise(boolean readOnly) throws SQLException {
+    /** Lets the leases pass, and then takes their locks if {@code shares} is set. */
+    void run(boolean shares) throws SQLException {
         for (boolean moved = false; ; moved = true) {
             Place place = locate(moved);
-            LatePass late = place.isPassed() ? LatePass.IN_TIME : place.locks().latePass();
-            if (late == LatePass.NEEDLESS) {
-                return;
+            if (moved && !place.isPassed()) {
+                place.passages().forEach(Passage::markDisturbed);
             }
-            if (late == LatePass.TOO_LATE && !moved) {
-                // Behind a pooler, a connection outlives its database. The leases may have passed on the new one.
-                if (!DatabaseId.query(connection).equals(place.locks().database)) {
-                    continue;
-                }
-                requireRestarted(place.locks());
-            }
-            if (!pass(place, /* inTransaction= */ true)) {
-                continue;
-            }
-            place.passages().forEach(Passage::markUsed);
-            if (late == LatePass.TOO_LATE) {
-                throw new SQLTransientException("the database has restarted or failed over, and the transaction's"
-                        + " snapshot is older than the new wait for former holders. Retry the transaction");
-            }
-            if (readOnly || share(place)) {
+            if ((shares && passAndShare(place)) || (pass(place) && (!shares || share(place)))) {
+                requireNewerSnapshot(place);
                 return;
             }
         }
     }
 
-    /** Tells a restart, after which one transaction fails, from a setup in which the first of each lease would. */
-    private void requireRestarted(DatabaseLocks locks) throws SQLException {
-        if (leases.stream().flatMap(Passage::usedDatabases).noneMatch(locks::mayHaveBeen)) {
-            throw new SQLFeatureNotSupportedException("the transaction's database was chosen only as it began, and"
-                    + " above READ COMMITTED its snapshot is older than the wait for former holders."
-                    + " Choose the database before the transaction, or use READ COMMITTED");
+    /** Tries both steps in one round trip. After {@code false}, the transaction holds nothing and has no new snapshot. */
+    private boolean passAndShare(Place place) throws SQLException {
+        DatabaseLocks locks = place.locks();
+        // Only the end of the transaction would free a lock that was taken despite a blocked pass.
+        if (place.isPassed() || (locks.endWithTransaction() && !progress.empty())) {
+            return false;
         }
+        leases.forEach(DistributedLease::requireHeld);
+        Taken attempt = assignSlots(place);
+        List<Passage> claimed = claim(place);
+        boolean passed = false;
+        try {
+            boolean claimedAll =
+                    place.passages().stream().filter(Passage::isPassed).count() + claimed.size()
+                            == place.passages().size();
+            Reply reply = claimedAll && !claimed.isEmpty() ? inOneTrip(locks, keysOf(claimed), attempt.locks) : null;
+            passed = reply != null && reply.outcome() == Outcome.GRANTED;
+            if (reply != null && passed && !reply.tookSnapshot()) {
+                enter(attempt, reply);
+                return true;
+            }
+            if (reply != null && locks.endWithTransaction()) {
+                connection.commit(); // a rollback could undo the schema that HikariCP has set on a new connection
+            }
+        } finally {
+            for (Passage passage : claimed) {
+                passage.endClaim(passed);
+            }
+        }
+        release();
+        return false;
+    }
+
+    /** Returns null if a filter does not let several statements through as one, as Druid's wall does. */
+    private @Nullable Reply inOneTrip(DatabaseLocks locks, List<Long> keys, List<Lock> shared) throws SQLException {
+        if (fence.filtered.contains(connection.getClass())) {
+            return null;
+        }
+        try {
+            return locks.tryPassAndShare(keys, shared);
+        } catch (SQLException e) {
+            if (e.getSQLState() != null || !locks.endWithTransaction() || connection.isClosed()) {
+                throw e;
+            }
+            fence.filtered.add(connection.getClass());
+            return null;
+        }
+    }
+
+    private static List<Passage> claim(Place place) {
+        List<Passage> claimed = new ArrayList<>(place.passages());
+        claimed.removeIf(passage -> !passage.claim());
+        return claimed;
+    }
+
+    private static List<Long> keysOf(List<Passage> passages) {
+        return passages.stream().flatMap(one -> one.keys.stream()).toList();
     }
 
     /** Returns false if the connection leads elsewhere. */
-    private boolean pass(Place place, boolean inTransaction) throws SQLException {
+    private boolean pass(Place place) throws SQLException {
         while (!place.isPassed()) {
             leases.forEach(DistributedLease::requireHeld);
-            List<Passage> claimed = new ArrayList<>(place.passages());
-            claimed.removeIf(passage -> !passage.claim());
+            List<Passage> claimed = claim(place);
             if (claimed.isEmpty()) {
                 wait.pause("another thread is waiting for a former holder's transaction");
                 continue;
             }
             Outcome outcome = Outcome.BLOCKED;
             try {
-                List<Long> keys =
-                        claimed.stream().flatMap(one -> one.keys.stream()).toList();
-                outcome = tryPass(place.locks(), keys, inTransaction);
+                outcome = tryPass(place.locks(), claimed);
             } finally {
                 for (Passage passage : claimed) {
                     passage.endClaim(outcome == Outcome.GRANTED);
@@ -147,16 +173,16 @@ final class FenceCall {
         return true;
     }
 
-    private Outcome tryPass(DatabaseLocks locks, List<Long> keys, boolean inTransaction) throws SQLException {
-        Reply reply = inTransaction ? locks.apart(() -> locks.tryPass(keys)) : locks.tryPass(keys);
-        if (!inTransaction) {
-            commitIfManual(connection);
-        }
-        if (reply.outcome() == Outcome.BLOCKED) {
+    private Outcome tryPass(DatabaseLocks locks, List<Passage> claimed) throws SQLException {
+        List<Long> keys = keysOf(claimed);
+        Reply reply = locks.endWithTransaction() && !progress.empty() ? inOneTrip(locks, keys, List.of()) : null;
+        Outcome outcome = (reply == null ? locks.tryPass(keys) : reply).outcome();
+        if (outcome == Outcome.BLOCKED) {
+            claimed.forEach(Passage::markDisturbed);
             wait.blocked(locks, keys, () -> locks.blockersOfPass(keys));
             wait.await(() -> locks.awaitPass(keys));
         }
-        return reply.outcome();
+        return outcome;
     }
 
     /** Returns false if the connection leads elsewhere. */
@@ -167,9 +193,7 @@ final class FenceCall {
             Taken attempt = assignSlots(place);
             Reply reply = locks.tryShare(attempt.locks);
             if (reply.outcome() == Outcome.GRANTED) {
-                attempt.session = reply.session();
-                place.passages().forEach(passage -> passage.enter(attempt.session));
-                checkAgain(place.clock(), reply.clock());
+                enter(attempt, reply);
                 return true;
             }
             release();
@@ -179,6 +203,34 @@ final class FenceCall {
             // Either a successor is passing, or a former holder has paused between its two checks or in its pass.
             wait.blocked(locks, DatabaseLocks.keysOf(attempt.locks), () -> locks.blockersOfShare(attempt.locks));
             wait.sleep();
+        }
+    }
+
+    private void enter(Taken attempt, Reply granted) {
+        attempt.session = granted.session();
+        tookSnapshot = granted.tookSnapshot();
+        attempt.place.passages().forEach(passage -> passage.enter(attempt.session));
+        checkAgain(attempt.place.clock(), granted.clock());
+    }
+
+    /**
+     * Fails a transaction that cannot see what former holders have committed. A leadership passes once, so the retry
+     * succeeds. With a lock that is taken in a transaction, each retry would fail too, unless a former holder must show.
+     */
+    private void requireNewerSnapshot(Place place) throws SQLException {
+        if (progress.firstReadNanos().isEmpty()) {
+            return;
+        }
+        for (int i = 0; i < leases.size(); i++) {
+            Passage passage = place.passages().get(i);
+            if (passage.hasPassedAfter(progress.firstReadNanos().getAsLong())
+                    && (passage.wasDisturbed() || leases.get(i) instanceof Leadership)
+                    && connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
+                throw new SQLTransactionRollbackException(
+                        "the transaction began before " + leases.get(i) + " had waited for its former holders, so above"
+                                + " READ COMMITTED it may not see their changes. Roll it back, and retry it",
+                        SERIALIZATION_FAILURE);
+            }
         }
     }
 
@@ -208,7 +260,13 @@ final class FenceCall {
         }
     }
 
-    void release() {
+    @Override
+    public boolean tookSnapshot() {
+        return tookSnapshot;
+    }
+
+    @Override
+    public void release() {
         Taken held = taken;
         taken = null;
         if (held == null) {
@@ -224,13 +282,6 @@ final class FenceCall {
             for (int i = 0; i < held.slots.size(); i++) {
                 passages.get(i).returnSlot(held.slots.get(i));
             }
-        }
-    }
-
-    /** A rollback would not do: it undoes the schema that HikariCP has set on a new connection. */
-    static void commitIfManual(Connection connection) throws SQLException {
-        if (!connection.getAutoCommit()) {
-            connection.commit();
         }
     }
 }

@@ -204,8 +204,12 @@ final class FenceWait {
     private void requireNotInterrupted(@Nullable SQLException cause) throws SQLException {
         if (Thread.currentThread().isInterrupted()) {
             String sessions = inTheWay.isEmpty() ? "" : " for another session" + namesOfBlockers();
-            throw new SQLException("interrupted while waiting at the fence" + sessions, cause);
+            throw new SQLException("interrupted while waiting at the fence of " + nameOfLeases() + sessions, cause);
         }
+    }
+
+    private String nameOfLeases() {
+        return AdvisoryFence.nameOf(leases);
     }
 
     private boolean hasWaited(Duration time) {
@@ -214,6 +218,7 @@ final class FenceWait {
 
     private SQLTimeoutException timedOut(String reason) {
         return new SQLTimeoutException(
-                "the fence has waited for " + Durations.format(timeout) + ", but " + reason, refusal);
+                "the fence of " + nameOfLeases() + " has waited for " + Durations.format(timeout) + ", but " + reason,
+                refusal);
     }
 }

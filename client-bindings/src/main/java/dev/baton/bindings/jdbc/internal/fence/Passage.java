@@ -12,7 +12,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** What the {@link AdvisoryFence} knows about one lease on one database. Thread-safe. */
 final class Passage {
@@ -40,8 +39,11 @@ final class Passage {
 
     private final AtomicReference<State> state = new AtomicReference<>(State.OPEN);
 
-    /** Whether a transaction has begun here. The pass before it may have been on another database than its own. */
-    private volatile boolean used;
+    /** When the pass ended. Written before {@link #state}. */
+    private volatile long passedNanos;
+
+    /** Whether the pass has met a former holder, a restart or a failover, so that older snapshots lack some commits. */
+    private volatile boolean disturbed;
 
     private Passage(DistributedLease lease, int slots) {
         keys = lease.exclusiveHolds().stream()
@@ -74,15 +76,16 @@ final class Passage {
                         && known.getValue().sessions.containsKey(session));
     }
 
-    /** Returns the databases on which a lease has had a transaction. */
-    static Stream<DatabaseId> usedDatabases(DistributedLease lease) {
-        return byDatabase(lease).entrySet().stream()
-                .filter(known -> known.getValue().used)
-                .map(Map.Entry::getKey);
+    void markDisturbed() {
+        disturbed = true;
     }
 
-    void markUsed() {
-        used = true;
+    boolean wasDisturbed() {
+        return disturbed;
+    }
+
+    boolean hasPassedAfter(long nanos) {
+        return passedNanos - nanos > 0;
     }
 
     boolean isPassed() {
@@ -95,6 +98,7 @@ final class Passage {
     }
 
     void endClaim(boolean passed) {
+        passedNanos = System.nanoTime();
         state.set(passed ? State.PASSED : State.OPEN);
     }
 

@@ -4,7 +4,6 @@ import dev.baton.spring.jdbc.ManagedDataSource;
 import dev.baton.spring.transaction.Transactions;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.SQLException;
-import java.util.Locale;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -13,35 +12,25 @@ import org.springframework.jdbc.datasource.AbstractDriverBasedDataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.transaction.TransactionManager;
-import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.util.ClassUtils;
 
-/** Finds out, without connecting, when a transaction manager gets its connections and when it returns them. */
-final class ConnectionHandling {
+/** Finds out, without connecting, whether the fence table may take a transaction's connection too early. */
+final class LazyRouting {
     /** The classes of pools, drivers and tracing libraries, and Spring's own, apart from its adapters. */
     private static final Pattern NO_ROUTER = Pattern.compile("(com.zaxxer|org.apache.(commons|tomcat)|com.alibaba.druid"
             + "|com.mchange|io.agroal|oracle|org.postgresql|com.mysql|org.mariadb|org.h2|org.hsqldb|org.sqlite"
             + "|net.ttddyy|com.p6spy|io.opentelemetry|jdk|com.sun|org.springframework)\\.(?!.*Adapter$).*");
 
-    private ConnectionHandling() {}
-
-    /** Returns why a manager without a data source cannot be fenced, or null if it has nothing to do with JDBC. */
-    static @Nullable String problemWithoutDataSource(TransactionManager manager) {
-        if (manager instanceof JtaTransactionManager) {
-            return "JTA does not show which connections a transaction uses";
-        }
-        return jpaSetting(manager, "") == null ? null : "its EntityManagerFactory has no DataSource";
-    }
+    private LazyRouting() {}
 
     /**
      * Returns what may be a router, if a manager asks it only at the first statement of a transaction. An unknown class
      * counts as one, because a connection that is taken too early would lead to the wrong tenant.
      */
-    static @Nullable DataSource lazyRouterOf(ManagedDataSource managed) {
+    static @Nullable DataSource routerOf(ManagedDataSource managed) {
         LazyConnectionDataSourceProxy lazy = unwrap(managed.source(), LazyConnectionDataSourceProxy.class);
-        boolean delayed =
-                "true".equals(jpaSetting(managed.manager(), "hibernate.connection.provider_disables_autocommit"));
+        boolean delayed = delaysConnection(managed.manager());
         DataSource target = lazy != null ? lazy.getTargetDataSource() : delayed ? managed.source() : null;
         DataSource layer = target;
         while (layer != null) {
@@ -63,20 +52,11 @@ final class ConnectionHandling {
         }
     }
 
-    /** Returns whether a transaction still has its connection after the commit. Spring configures Hibernate so. */
-    static boolean keepsConnectionAfterCommit(TransactionManager manager) {
-        String mode = jpaSetting(manager, "hibernate.connection.handling_mode");
-        return mode == null || mode.endsWith("hold");
-    }
-
-    /** Returns a setting in lower case: empty if it is not set, and null if the manager is not one for JPA. */
-    private static @Nullable String jpaSetting(TransactionManager manager, String name) {
-        if (Transactions.hasJpa()
+    private static boolean delaysConnection(TransactionManager manager) {
+        return Transactions.hasJpa()
                 && manager instanceof ResourceTransactionManager single
-                && single.getResourceFactory() instanceof EntityManagerFactory factory) {
-            return String.valueOf(factory.getProperties().getOrDefault(name, ""))
-                    .toLowerCase(Locale.ROOT);
-        }
-        return null;
+                && single.getResourceFactory() instanceof EntityManagerFactory factory
+                && Boolean.parseBoolean(String.valueOf(
+                        factory.getProperties().get("hibernate.connection.provider_disables_autocommit")));
     }
 }
