@@ -121,8 +121,8 @@ final class ConnectionFence {
         return switch (sql.kind()) {
             case COMMIT -> {
                 // MySQL's drivers do not show whether an earlier text has begun a transaction.
-                transaction.begunBySql |= !transaction.empty || locks != null;
-                transaction.empty &= !transaction.begunBySql;
+                transaction.begunBySql = true;
+                transaction.empty = false;
                 yield commit(call);
             }
             case ROLLBACK -> rollback(call);
@@ -304,30 +304,24 @@ final class ConnectionFence {
             throws Throwable {
         int fetchSize = statement.getFetchSize();
         connection.setAutoCommit(false);
-        // These are closed in reverse order, and their failures do not hide that of the statement.
-        try (AutoCloseable _ = () -> restore(statement, fetchSize);
-                AutoCloseable _ = () -> setAutoCommit(true, this::returnToAutoCommit)) {
-            statement.setFetchSize(0); // outside auto-commit mode, the driver would use a cursor that the commit closes
+        try (AutoCloseable _ = () -> returnToAutoCommit(statement, fetchSize)) {
+            statement.setFetchSize(0); // the driver would now use a cursor, which the commit closes
             fencing(() -> beforeStatement(acting, sql, leases, DriverTransaction.OPEN));
             return run(sql, call);
         }
     }
 
-    /** Commits whatever the database has accepted, as it would have without the fence. */
-    private @Nullable Object returnToAutoCommit() throws SQLException {
-        if (Databases.transactionOf(connection) == DriverTransaction.FAILED) {
-            connection.rollback();
-        }
-        connection.setAutoCommit(true);
-        return null;
-    }
-
-    /** Leaves the connection as the application knows it, also after a failed commit. */
-    private void restore(Statement statement, int fetchSize) throws SQLException {
-        end();
-        if (!connection.isClosed()) {
-            connection.setAutoCommit(true);
-            statement.setFetchSize(fetchSize);
+    /** Commits whatever the database has accepted, as it would have without the fence. After an error, that is nothing. */
+    private void returnToAutoCommit(Statement statement, int fetchSize) throws SQLException {
+        try {
+            beforeCommit();
+            connection.commit();
+        } finally {
+            end();
+            if (!connection.isClosed()) {
+                connection.setAutoCommit(true);
+                statement.setFetchSize(fetchSize);
+            }
         }
     }
 
@@ -429,7 +423,7 @@ final class ConnectionFence {
 
     @Nullable
     Object setAutoCommit(boolean on, Call call) throws Throwable {
-        if ((transaction.empty && !exposed) || on == connection.getAutoCommit()) {
+        if (transaction.empty || on == connection.getAutoCommit()) {
             return call.run();
         }
         if (on) {

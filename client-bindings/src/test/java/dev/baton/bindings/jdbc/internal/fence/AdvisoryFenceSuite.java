@@ -1,5 +1,9 @@
 package dev.baton.bindings.jdbc.internal.fence;
 
+import java.util.concurrent.TimeUnit;
+import java.sql.SQLTransientException;
+import dev.baton.bindings.jdbc.internal.databases.Table;
+import java.util.OptionalLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -145,7 +149,7 @@ abstract class AdvisoryFenceSuite {
     }
 
     /** The new holder of a path. It does not notice its successor, as if its clock had stopped. */
-    final class Lease implements DistributedLease, ExclusiveHold {
+    class Lease implements DistributedLease, ExclusiveHold {
         private final String serverPath;
         final AtomicInteger confirmations = new AtomicInteger();
         volatile boolean held = true;
@@ -217,10 +221,11 @@ abstract class AdvisoryFenceSuite {
         }
     }
 
+    /** A connection that is not in auto-commit mode stands for a transaction in which the application has sent something. */
     static Open begin(AdvisoryFence fence, Connection connection, DistributedLease... leases) throws SQLException {
-        fence.pass(connection, List.of(leases));
+        Progress progress = new Progress(connection.getAutoCommit(), OptionalLong.empty());
         connection.setAutoCommit(false);
-        return new Open(connection, fence.raise(connection, List.of(leases), false));
+        return new Open(connection, fence.share(connection, List.of(leases), progress));
     }
 
     static void execute(Connection connection, String sql) throws SQLException {
@@ -273,7 +278,7 @@ abstract class AdvisoryFenceSuite {
 
     /** Fails if any session has one of the path's locks. */
     void assertThatNoLockIsHeld() throws SQLException {
-        DatabaseLocks locks = DatabaseLocks.of(connect(), false);
+        DatabaseLocks locks = DatabaseLocks.of(connect(), false, true);
         // The server may take a moment to notice a closed connection.
         await().atMost(Duration.ofSeconds(10))
                 .pollDelay(Duration.ZERO)
@@ -303,7 +308,7 @@ abstract class AdvisoryFenceSuite {
     void aPassCountsOnlyForItsOwnDatabase() throws Exception {
         Open former = begin(patient, connect(), new Lease());
         Lease lease = new Lease();
-        patient.pass(connect(other), List.of(lease));
+        patient.pass(connect(other), List.of(lease), Progress.NONE);
 
         var successor = inBackground(() -> begin(patient, connect(), lease));
 
@@ -418,7 +423,7 @@ abstract class AdvisoryFenceSuite {
     Throwable passBriefly(Connection connection, Lease lease, boolean endsSessions) {
         AdvisoryFence fence = new AdvisoryFence(() -> Duration.ofSeconds(2), LONG, endsSessions);
         lease.aroundConfirm = Thread.currentThread()::interrupt;
-        Throwable failure = catchThrowable(() -> fence.pass(connection, List.of(lease)));
+        Throwable failure = catchThrowable(() -> fence.pass(connection, List.of(lease), Progress.NONE));
         boolean unused = Thread.interrupted();
         return failure;
     }
@@ -446,7 +451,7 @@ abstract class AdvisoryFenceSuite {
                 .hasMessageContaining("interrupted");
 
         assertThat(database.rows(countOldStates(session))).containsExactly("1");
-        impatient.pass(connect(), List.of(new Lease()));
+        impatient.pass(connect(), List.of(new Lease()), Progress.NONE);
     }
 
     @Test
@@ -489,7 +494,7 @@ abstract class AdvisoryFenceSuite {
         };
         AdvisoryFence fence = new AdvisoryFence(() -> Duration.ofSeconds(2), LONG, true);
 
-        assertThatThrownBy(() -> fence.pass(connect(), List.of(paused))).isInstanceOf(LockLostException.class);
+        assertThatThrownBy(() -> fence.pass(connect(), List.of(paused), Progress.NONE)).isInstanceOf(LockLostException.class);
 
         rightful.get(0).commit();
     }
@@ -517,10 +522,10 @@ abstract class AdvisoryFenceSuite {
         begin(patient, connect(), new Lease());
         Connection waiting = connect();
         Lease replaced = new Lease();
-        var waiter = inBackground(() -> catchThrowable(() -> patient.pass(waiting, List.of(replaced))));
+        var waiter = inBackground(() -> catchThrowable(() -> patient.pass(waiting, List.of(replaced), Progress.NONE)));
         awaitWaiter();
 
-        impatient.pass(connect(), List.of(new Lease()));
+        impatient.pass(connect(), List.of(new Lease()), Progress.NONE);
 
         assertThat(waiter.get()).isNull();
         execute(waiting, "SELECT 1");
@@ -557,7 +562,7 @@ abstract class AdvisoryFenceSuite {
         Connection connection = connect();
         connection.setAutoCommit(autoCommit);
 
-        Throwable failure = catchThrowable(() -> impatient.pass(observed(connection, pause), List.of(paused)));
+        Throwable failure = catchThrowable(() -> impatient.pass(observed(connection, pause), List.of(paused), Progress.NONE));
 
         if (passed.get() < point) {
             assertThat(failure).isNull();
@@ -577,7 +582,7 @@ abstract class AdvisoryFenceSuite {
             AtomicInteger passed = new AtomicInteger();
             Lease former = new Lease();
             Lease successor = new Lease();
-            patient.pass(connect(), List.of(successor));
+            patient.pass(connect(), List.of(successor), Progress.NONE);
             Connection connection = connect();
             connection.setAutoCommit(false);
             List<Open> begun = new ArrayList<>();
@@ -662,19 +667,95 @@ abstract class AdvisoryFenceSuite {
         }
     }
 
-    @Test
-    void aTransactionWhoseDatabaseIsChosenLatePassesThere() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPassLeavesNoExclusiveLock(boolean empty) throws Exception {
         Open former = begin(patient, connect(), new Lease());
         Lease lease = new Lease();
         Connection connection = connect();
-        connection.setAutoCommit(false);
-        var late = inBackground(() -> new Open(connection, patient.raise(connection, List.of(lease), false)));
+        connection.setAutoCommit(empty);
+        var late = inBackground(() -> begin(patient, connection, lease));
         awaitWaiter();
         former.commit();
         Open open = late.get();
 
-        begin(patient, connect(), lease).commit(); // the pass has left no exclusive lock
+        begin(patient, connect(), lease).commit();
         open.commit();
+    }
+
+    /** On PostgreSQL, the first attempt of each takes the shared lock although its pass fails. */
+    @Test
+    void twoWaitersDoNotBlockEachOther() throws Exception {
+        Open former = begin(patient, connect(), new Lease());
+        Lease lease = new Lease();
+        Lease twin = new Lease(path) {
+            @Override
+            public boolean confirm() {
+                return true;
+            }
+        };
+        holders.put(path, lease);
+        List<FutureTask<Boolean>> waiters = new ArrayList<>();
+        for (Lease one : List.of(lease, twin)) {
+            Connection connection = connect();
+            waiters.add(inBackground(() -> {
+                begin(patient, connection, one).commit();
+                return true;
+            }));
+        }
+        await().atMost(LONG).until(() -> database.rows(countWaiters()).equals(List.of("2")));
+
+        former.commit();
+
+        for (FutureTask<Boolean> waiter : waiters) {
+            assertThat(waiter.get(20, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Connection.TRANSACTION_READ_COMMITTED, Connection.TRANSACTION_REPEATABLE_READ})
+    void anEmptyTransactionSeesWhatItHasWaitedFor(int isolation) throws Exception {
+        database.execute("DELETE FROM scratch");
+        Open former = begin(patient, connect(), new Lease());
+        Connection connection = connect();
+        connection.setTransactionIsolation(isolation);
+        var successor = inBackground(() -> begin(patient, connection, new Lease()));
+        awaitWaiter();
+        former.commit();
+        successor.get();
+
+        assertThat(Table.of("test").query(connection, "SELECT n FROM scratch", row -> row.getInt(1)))
+                .containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Connection.TRANSACTION_READ_COMMITTED, Connection.TRANSACTION_REPEATABLE_READ})
+    void aTransactionThatHasReadFailsOnlyIfItCannotSeeWhatItHasWaitedFor(int isolation) throws Exception {
+        Connection connection = connect();
+        connection.setTransactionIsolation(isolation);
+        connection.setAutoCommit(false);
+        Progress hasRead = new Progress(false, OptionalLong.of(System.nanoTime()));
+        execute(connection, "SELECT n FROM scratch");
+        patient.pass(connection, List.of(new Lease()), hasRead);
+        Open former = begin(patient, connect(), new Lease());
+        var successor =
+                inBackground(() -> catchThrowable(() -> patient.share(connection, List.of(new Lease()), hasRead)));
+        awaitWaiter();
+
+        former.commit();
+
+        assertThat(successor.get() instanceof SQLTransientException)
+                .isEqualTo(isolation == Connection.TRANSACTION_REPEATABLE_READ);
+    }
+
+    @Test
+    void aTransactionDoesNotWaitForItsOwnShareOfAnEarlierLease() throws SQLException {
+        Connection connection = connect();
+        Open earlier = begin(patient, connection, new Lease());
+        begin(new AdvisoryFence(() -> LONG, SHORT, true), connection, new Lease())
+                .commit();
+        earlier.share().release();
+        assertThatNoLockIsHeld();
     }
 
     @Test
@@ -697,13 +778,14 @@ abstract class AdvisoryFenceSuite {
                 Lease lease = new Lease();
                 if (database.dialect().equals("mysql")) {
                     // The wall allows no KILL in any form, unless it is configured to.
-                    assertThatThrownBy(() -> fence.pass(connection, List.of(lease)))
+                    assertThatThrownBy(() -> fence.pass(connection, List.of(lease), Progress.NONE))
                             .hasMessageContainingAll("could not end it", "MySqlKillStatement not allow");
                     former.commit();
                 }
                 begin(fence, connection, lease).commit();
+                begin(fence, connection, new Lease()).commit();
                 connection.setAutoCommit(false);
-                new Open(connection, fence.raise(connection, List.of(new Lease()), false)).commit();
+                begin(fence, connection, new Lease()).commit();
                 assertThat(connection.isClosed()).isFalse();
             }
             assertThatNoLockIsHeld();

@@ -187,7 +187,7 @@ abstract class NamedLocksSuite extends AdvisoryFenceSuite {
 
     @Test
     void aReleaseGoesOnAfterALockThatNobodyHolds() throws SQLException {
-        DatabaseLocks locks = DatabaseLocks.of(connect(), false);
+        DatabaseLocks locks = DatabaseLocks.of(connect(), false, true);
         DatabaseLocks.Lock held = new DatabaseLocks.Lock(DatabaseLocks.keyOf(path), 0);
         locks.tryShare(List.of(held));
         locks.release(List.of(new DatabaseLocks.Lock(1, 0), held));

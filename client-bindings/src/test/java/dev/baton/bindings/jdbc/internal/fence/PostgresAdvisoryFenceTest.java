@@ -1,5 +1,8 @@
 package dev.baton.bindings.jdbc.internal.fence;
 
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.OptionalLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -61,7 +64,7 @@ class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
     }
 
     @Test
-    void twentyKeysCostOneRoundTripAndOneForEachTransactionAndWriteNothing() throws SQLException {
+    void twentyKeysCostOneRoundTripForEachTransactionAndWriteNothing() throws SQLException {
         Connection connection = connect();
         begin(patient, connection, new Lease()).commit();
         Lease[] leases =
@@ -74,7 +77,7 @@ class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
             Open open = begin(patient, observed(connection, points::incrementAndGet), leases);
             connection.setAutoCommit(true);
             open.share().release();
-            assertThat(points.get() / 2).isEqualTo(1 + transactions);
+            assertThat(points.get() / 2).isEqualTo(transactions);
         }
 
         assertThat(database.rows(nextTransactionId)).isEqualTo(before);
@@ -123,14 +126,37 @@ class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
                 .until(() -> database.rows("SHOW synchronous_standby_names").equals(List.of(name)));
     }
 
+    /** The statement that passes has taken the snapshot before, so a commit in between would be missing from it. */
     @Test
-    void aLatePassIsRefusedIfItWouldComeAfterTheSnapshot() throws SQLException {
+    void aboveReadCommittedTheSnapshotIsNewerThanThePass() throws SQLException {
         Connection connection = connect();
+        begin(patient, connection, new Lease()).commit();
+        database.execute("DELETE FROM scratch");
         connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
-        connection.setAutoCommit(false);
-        assertThatThrownBy(() -> patient.raise(connection, List.of(new Lease()), false))
-                .isInstanceOf(SQLFeatureNotSupportedException.class)
-                .hasMessageContaining("Choose the database before the transaction");
+        AtomicInteger points = new AtomicInteger();
+        Executable commitAfterPass = () -> {
+            if (points.incrementAndGet() == 2) {
+                database.execute("INSERT INTO scratch VALUES (7)");
+            }
+        };
+
+        assertThat(begin(patient, observed(connection, commitAfterPass), new Lease()).share().tookSnapshot()).isTrue();
+
+        assertThat(Table.of("test").query(connection, "SELECT n FROM scratch", row -> row.getInt(1)))
+                .containsExactly(7);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"autosave=always", "autosave=always&cleanupSavepoints=true", "autosave=conservative"})
+    void theDriversSavepointsKeepTheLock(String option) throws SQLException {
+        Connection connection = connect(new TestDatabase(database.url() + "&" + option));
+        for (int i = 0; i < 12; i++) { // beyond the threshold for prepared statements
+            connection.setAutoCommit(i % 2 == 0);
+            Open open = begin(patient, connection, new Lease());
+            assertThat(database.rows("SELECT mode FROM pg_locks WHERE locktype = 'advisory'"))
+                    .containsExactly("ShareLock");
+            open.commit();
+        }
     }
 
     @Test
@@ -147,7 +173,7 @@ class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
         for (TestDatabase refused : List.of(asUser(forbidden, "guest"), imitation)) {
             assertThatThrownBy(() -> patient.check(connect(refused), () -> true))
                     .isInstanceOf(SQLFeatureNotSupportedException.class);
-            assertThatThrownBy(() -> patient.pass(connect(refused), List.of(new Lease())))
+            assertThatThrownBy(() -> patient.pass(connect(refused), List.of(new Lease()), Progress.NONE))
                     .isInstanceOf(SQLFeatureNotSupportedException.class);
         }
     }
@@ -161,7 +187,7 @@ class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
         Lease lost = new Lease();
         lost.held = false;
 
-        assertThatThrownBy(() -> patient.pass(connection, List.of(lost))).hasMessageContaining("has run out");
+        assertThatThrownBy(() -> patient.pass(connection, List.of(lost), Progress.NONE)).hasMessageContaining("has run out");
 
         connection.rollback();
         assertThat(connection.getSchema()).isEqualTo("pg_catalog");
@@ -187,7 +213,7 @@ class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
         Open former = begin(patient, connect(discreet), new Lease());
         Connection connection = connect(asUser(discreet, "blind"));
         connection.setAutoCommit(false);
-        var successor = inBackground(() -> patient.raise(connection, List.of(new Lease()), false));
+        var successor = inBackground(() -> begin(patient, connection, new Lease()));
         awaitWaiter();
 
         former.connection().commit();
@@ -216,39 +242,20 @@ class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
                     .ignoreExceptions()
                     .until(() -> !pooled.rows("SELECT 1").isEmpty());
 
-            // A new lease passes on one connection, and its transaction gets another.
-            Lease call = new Lease(path + "/call");
-            patient.pass(survivors.get(0), List.of(call));
-            raise(survivors.get(1), call).commit();
+            begin(patient, survivors.get(0), new Lease(path + "/call")).commit();
+            begin(patient, survivors.get(1), leader).commit();
 
-            // An older lease meets the restart only in its transaction, whose snapshot is then older than its pass.
-            assertThatThrownBy(() -> begin(patient, survivors.get(2), leader))
+            // A transaction that has begun with a setting cannot begin again, so its snapshot is older than its pass.
+            Connection late = survivors.get(2);
+            late.setAutoCommit(false);
+            execute(late, "SET LOCAL work_mem = '5MB'");
+            Progress begun = new Progress(false, OptionalLong.of(System.nanoTime()));
+            assertThatThrownBy(() -> patient.share(late, List.of(job), begun))
                     .isInstanceOf(SQLTransientException.class);
-            survivors.get(2).rollback();
-            begin(patient, survivors.get(2), leader).commit();
-
-            Connection fresh = connect(pooled);
-            patient.pass(survivors.get(3), List.of(job));
-            assertThatThrownBy(() -> raise(fresh, job)).isInstanceOf(SQLTransientException.class);
-            fresh.rollback();
-            raise(fresh, job).commit();
+            late.rollback();
+            begin(patient, late, job).commit();
             closeConnections();
         }
-    }
-
-    private Open raise(Connection connection, Lease lease) throws SQLException {
-        connection.setAutoCommit(false);
-        return new Open(connection, patient.raise(connection, List.of(lease), false));
-    }
-
-    /** A job that goes through tenants would otherwise fail at each run. */
-    @Test
-    void aLatePassIsAlsoRefusedAfterATransactionOnAnotherDatabase() throws SQLException {
-        Lease lease = new Lease();
-        begin(patient, connect(), lease).commit();
-        Connection tenant = connect(other);
-        tenant.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
-        assertThatThrownBy(() -> raise(tenant, lease)).isInstanceOf(SQLFeatureNotSupportedException.class);
     }
 
     /** PgBouncer causes this error if it does not track prepared statements. */
