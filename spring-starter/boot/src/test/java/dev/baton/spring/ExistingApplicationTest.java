@@ -139,6 +139,9 @@ class ExistingApplicationTest {
                             // shared by the annotations
                             "batonKeepAlive",
                             "batonTransactionFences",
+                            "batonDataSourceProxies",
+                            "batonPoolMetadata",
+                            "batonR2dbcCheck",
                             "batonRecipeBeans",
                             "batonShutdownOrder",
                             "batonTransactionGuard",

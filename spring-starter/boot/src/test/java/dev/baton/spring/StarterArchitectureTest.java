@@ -49,6 +49,8 @@ class StarterArchitectureTest {
                     "org.springframework.transaction..",
                     List.of("intercept", "transaction", "lock", "fence", "queue", "jdbc")),
             Map.entry("org.springframework.jdbc..", List.of("fence", "queue", "jdbc")),
+            Map.entry("org.springframework.boot.jdbc..", List.of("fence")),
+            Map.entry("io.r2dbc..", List.of("fence")),
             Map.entry("org.springframework.orm..", List.of("fence", "transaction")),
             Map.entry("jakarta.persistence..", List.of("fence", "transaction")),
             Map.entry("org.springframework.boot.actuate..", List.of("actuator")),

@@ -115,7 +115,7 @@ record SqlText(Kind kind, boolean writes, boolean calls, boolean needsNoSnapshot
                 words.add(phraseAt(sql, i));
             } else if (atStart) {
                 inLine |= c == '#' || sql.startsWith("--", i);
-                starts |= Character.isWhitespace(c) || "({?=".indexOf(c) >= 0; // as in {? = call f()}
+                starts |= Character.isWhitespace(c) || "({?=\uFEFF".indexOf(c) >= 0; // as in {? = call f()}, or a BOM
             }
             atStart = starts;
         }

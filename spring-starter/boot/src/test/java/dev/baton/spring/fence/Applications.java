@@ -1,5 +1,8 @@
 package dev.baton.spring.fence;
 
+import dev.baton.spring.jdbc.ManagedDataSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.dao.InvalidDataAccessApiUsageException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -82,9 +85,19 @@ final class Applications {
                 .withUserConfiguration(beans);
     }
 
+    /** Runs a transaction with a statement, if the manager has a data source. */
     static boolean transact(ApplicationContext context) {
-        return new TransactionTemplate(context.getBean("transactions", PlatformTransactionManager.class))
-                .execute(status -> true);
+        PlatformTransactionManager manager = context.getBean("transactions", PlatformTransactionManager.class);
+        return new TransactionTemplate(manager).execute(status -> {
+            query(manager);
+            return true;
+        });
+    }
+
+    static void query(PlatformTransactionManager manager) {
+        if (ManagedDataSource.of(manager) instanceof ManagedDataSource managed) {
+            new JdbcTemplate(managed.source()).execute("select 1");
+        }
     }
 
     /** Checks that a manager without a fence fails locks and leaders, with the remedy, and nothing else. */
@@ -108,7 +121,7 @@ final class Applications {
             LockTemplate locks = context.getBean(LockTemplate.class);
             locks.run("work", () -> {});
             assertThatThrownBy(() -> locks.run("work", () -> transact(context)))
-                    .isInstanceOf(CannotCreateTransactionException.class)
+                    .isInstanceOfAny(InvalidDataAccessApiUsageException.class, CannotCreateTransactionException.class)
                     .hasMessageContaining(cause)
                     .hasMessageContainingAll(PROPERTIES);
             job.report();

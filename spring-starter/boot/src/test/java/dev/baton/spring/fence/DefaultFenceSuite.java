@@ -1,5 +1,30 @@
 package dev.baton.spring.fence;
 
+import org.springframework.context.support.GenericApplicationContext;
+import java.util.function.Consumer;
+import org.hibernate.engine.jdbc.connections.spi.AbstractDataSourceBasedMultiTenantConnectionProviderImpl;
+import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
+import org.springframework.jdbc.core.JdbcTemplate;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import java.time.Instant;
+import dev.baton.spring.shedlock.BatonLockProvider;
+import dev.baton.spring.lock.BatonLockRegistry;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.springframework.orm.jpa.EntityManagerFactoryUtils;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.dao.TransientDataAccessException;
+import org.springframework.dao.QueryTimeoutException;
+import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.support.KeyHolder;
+import org.springframework.jdbc.support.GeneratedKeyHolder;
+import dev.baton.spring.intercept.LeaseScope;
+import org.springframework.aop.framework.ProxyFactory;
+import org.aopalliance.intercept.MethodInterceptor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -85,7 +110,7 @@ abstract class DefaultFenceSuite extends FenceSuite {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "TOKEN_COLUMN")
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"TOKEN_COLUMN", "LATE_ROUTE"})
     void noUpdateIsLostWhereverTheHolderPauses(Style style) throws Exception {
         poolSettings = connection -> connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
         assertThat(pointsThatLoseAnUpdate(first, second, style, this::expire, () -> {}))
@@ -93,10 +118,19 @@ abstract class DefaultFenceSuite extends FenceSuite {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "TOKEN_COLUMN")
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"TOKEN_COLUMN", "LATE_ROUTE"})
     void noUpdateIsLostWhereverTheHoldersClockStops(Style style) throws Exception {
         assertThat(pointsThatLoseAnUpdate(first, second, style, this::stopClock, () -> {}))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void noUpdateIsLostWhicheverWayItIsSent(Write write) throws Exception {
+        for (Loss loss : List.<Loss>of(this::expire, this::stopClock)) {
+            assertThat(pointsThatLoseAnUpdate(first, second, write, loss, () -> {}))
+                    .isEmpty();
+        }
     }
 
     /** The numbers are JDBC's for the isolation levels, from READ UNCOMMITTED to SERIALIZABLE. */
@@ -107,7 +141,7 @@ abstract class DefaultFenceSuite extends FenceSuite {
             connection.setTransactionIsolation(isolation);
             connection.setAutoCommit(autoCommit);
         };
-        for (Style style : List.of(Style.JDBC, Style.JPA, Style.READ_ONLY_THEN_WRITE)) {
+        for (Way style : List.of(Style.JDBC, Style.JPA, Style.READ_ONLY_THEN_WRITE, Write.OWN_TRANSACTION)) {
             assertThat(pointsThatLoseAnUpdate(first, second, style, this::stopClock, () -> {}))
                     .as("%s", style)
                     .isEmpty();
@@ -182,6 +216,7 @@ abstract class DefaultFenceSuite extends FenceSuite {
             for (Runnable failure : failures) {
                 assertThatThrownBy(() -> first.stock()
                                 .locked(() -> transactions.executeWithoutResult(status -> {
+                                    Applications.query(transactions.getTransactionManager());
                                     assertThat(inAnotherThread(this::locksHeld)).isEqualTo(1);
                                     failure.run();
                                 })))
@@ -200,7 +235,7 @@ abstract class DefaultFenceSuite extends FenceSuite {
     void aRejectedTransactionIsRolledBackAndTheOuterOneResumes() throws InterruptedException {
         TransactionTemplate transactions = first.transactions("jpa");
         LockHandle released = Mutex.on(first.client(), "/locks/work").acquire(Duration.ofSeconds(60));
-        under(released, transactions, status -> null); // it has passed, so it is rejected only once it has begun
+        under(released, transactions, status -> quantity()); // it has passed, so only its share is rejected
         released.release();
         transactions.executeWithoutResult(outer -> {
             assertThatThrownBy(() -> under(released, transactions, status -> write(1)))
@@ -225,7 +260,7 @@ abstract class DefaultFenceSuite extends FenceSuite {
 
     // Whom the default must not hurt
 
-    private ApplicationContextRunner application(Supplier<PlatformTransactionManager> manager, Class<?>... beans) {
+    ApplicationContextRunner application(Supplier<PlatformTransactionManager> manager, Class<?>... beans) {
         return Applications.runner(server.connectString(), manager, beans);
     }
 
@@ -235,8 +270,11 @@ abstract class DefaultFenceSuite extends FenceSuite {
 
     /** Runs a transaction, and returns whether it has a lock of the fence. */
     boolean fenced(ApplicationContext context) {
-        return new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
-                .execute(status -> inAnotherThread(this::locksHeld) > 0);
+        PlatformTransactionManager manager = context.getBean(PlatformTransactionManager.class);
+        return new TransactionTemplate(manager).execute(status -> {
+            Applications.query(manager);
+            return inAnotherThread(this::locksHeld) > 0;
+        });
     }
 
     boolean fencedUnderLock(ApplicationContext context) {
@@ -337,48 +375,422 @@ abstract class DefaultFenceSuite extends FenceSuite {
                 }));
     }
 
-    @Test
-    void aLazyProxyWithoutARouterIsFenced() {
-        for (DataSource target : List.of(pool, new DriverManagerDataSource(url))) {
-            application(new LazyConnectionDataSourceProxy(target), Locked.class)
-                    .run(context -> assertThat(fencedUnderLock(context)).isTrue());
+    /** An application whose pool is a bean, and whose JPA manager uses that. */
+    ApplicationContextRunner withJpa(Supplier<DataSource> source, Map<String, ?> settings, Class<?>... beans) {
+        return Applications.runner()
+                .withPropertyValues("baton.connect-string=" + server.connectString())
+                .withInitializer(context -> {
+                    GenericApplicationContext app = (GenericApplicationContext) context;
+                    app.registerBean(DataSource.class, source);
+                    app.registerBean(
+                            EntityManagerFactory.class, () -> entitiesOf(app.getBean(DataSource.class), settings));
+                    app.registerBean(
+                            "transactions",
+                            JpaTransactionManager.class,
+                            () -> new JpaTransactionManager(app.getBean(EntityManagerFactory.class)));
+                })
+                .withUserConfiguration(beans);
+    }
+
+    HikariDataSource newPool(int size) {
+        HikariDataSource created = new HikariDataSource();
+        created.setJdbcUrl(url);
+        created.setMaximumPoolSize(size);
+        created.setConnectionTimeout(5_000);
+        return created;
+    }
+
+    private static void inView(ApplicationContext context, Consumer<EntityManager> request) {
+        EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+        try (EntityManager open = factory.createEntityManager()) {
+            TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(open));
+            request.accept(open);
+        } finally {
+            TransactionSynchronizationManager.unbindResource(factory);
         }
     }
 
     @Test
     void aPoolOfOneConnectionIsEnoughAlsoWithOpenInView() {
-        try (HikariDataSource single = new HikariDataSource()) {
-            single.setJdbcUrl(url);
-            single.setMaximumPoolSize(1);
-            single.setConnectionTimeout(5_000);
-            try (EntityManagerFactory factory = entitiesOf(single, Map.of())) {
-                application(() -> new JpaTransactionManager(factory), Locked.class)
-                        .run(context -> {
-                            assertThat(fencedUnderLock(context)).isTrue();
-                            try (EntityManager open = factory.createEntityManager()) {
-                                TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(open));
-                                open.find(Shop.Item.class, "tea");
-                                assertThat(fencedUnderLock(context)).isTrue();
-                            } finally {
-                                TransactionSynchronizationManager.unbindResource(factory);
-                            }
-                        });
-            }
+        withJpa(() -> newPool(1), Map.of(), Locked.class).run(context -> {
+            assertThat(fencedUnderLock(context)).isTrue();
+            inView(context, open -> {
+                open.find(Shop.Item.class, "tea");
+                assertThat(fencedUnderLock(context)).isTrue();
+            });
+        });
+    }
+
+    @Test
+    void aLockedTransactionDoesNotContinueTheSnapshotOfOpenInView() {
+        HikariDataSource manual = newPool(1);
+        manual.setAutoCommit(false);
+        manual.setTransactionIsolation("TRANSACTION_REPEATABLE_READ");
+        withJpa(() -> manual, Map.of()).run(context -> inView(context, open -> {
+            Supplier<Object> read =
+                    () -> open.createNativeQuery("select quantity from stock").getSingleResult();
+            assertThat(read.get()).isEqualTo(INITIAL_STOCK);
+            write(3);
+            TransactionTemplate transactions = new TransactionTemplate(context.getBean(JpaTransactionManager.class));
+            Object locked = context.getBean(LockTemplate.class).call("work", () -> transactions.execute(t -> read.get()));
+            assertThat(locked).isEqualTo(3);
+        }));
+    }
+
+    @Test
+    void aProviderMayReturnItsConnectionAtTheCommit() {
+        var settings =
+                Map.of("hibernate.connection.handling_mode", "DELAYED_ACQUISITION_AND_RELEASE_AFTER_TRANSACTION");
+        withJpa(() -> newPool(2), settings, Locked.class).run(context -> {
+            assertThat(fencedUnderLock(context)).isTrue();
+            assertThat(locksHeld()).isZero();
+        });
+    }
+
+    @Test
+    void jpaWhoseDataSourceIsNoBeanIsRefusedForLocksOnly() {
+        try (EntityManagerFactory factory = entitiesOf(pool, Map.of())) {
+            Applications.assertRefusedForLocksOnly(
+                    server.connectString(), () -> new JpaTransactionManager(factory), "through a bean");
         }
     }
 
     @Test
-    void aProviderThatReturnsItsConnectionAtTheCommitIsRefusedUnlessLocksEndThere() {
-        var settings =
-                Map.of("hibernate.connection.handling_mode", "DELAYED_ACQUISITION_AND_RELEASE_AFTER_TRANSACTION");
-        try (EntityManagerFactory factory = entitiesOf(pool, settings)) {
-            if (url.startsWith("jdbc:postgresql")) {
-                application(() -> new JpaTransactionManager(factory), Locked.class)
-                        .run(context -> assertThat(fencedUnderLock(context)).isTrue());
-            } else {
-                Applications.assertRefusedForLocksOnly(
-                        server.connectString(), () -> new JpaTransactionManager(factory), "returns its connection");
+    void hibernatesTenantsWithTheirOwnPoolsAreRefusedBeforeTheyCommit() {
+        var provider = new AbstractDataSourceBasedMultiTenantConnectionProviderImpl<String>() {
+            @Override
+            protected DataSource selectAnyDataSource() {
+                return pool;
             }
+
+            @Override
+            protected DataSource selectDataSource(String tenant) {
+                return pool;
+            }
+        };
+        var resolver = new CurrentTenantIdentifierResolver<String>() {
+            @Override
+            public String resolveCurrentTenantIdentifier() {
+                return "one";
+            }
+
+            @Override
+            public boolean validateExistingCurrentSessions() {
+                return false;
+            }
+        };
+        var settings = Map.of(
+                "hibernate.multi_tenant_connection_provider", provider,
+                "hibernate.tenant_identifier_resolver", resolver);
+        withJpa(() -> newPool(1), settings, Locked.class).run(context -> {
+            TransactionTemplate transactions = new TransactionTemplate(context.getBean(JpaTransactionManager.class));
+            JdbcTemplate sql = new JdbcTemplate(context.getBean(DataSource.class));
+            assertThatThrownBy(() -> context.getBean(Locked.class)
+                            .call(() -> transactions.execute(t -> sql.update("update stock set quantity = 0") > 0)))
+                    .hasMessageContaining("through a bean");
+        });
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK);
+    }
+
+    @Test
+    void aLazyProxyOverARouterChoosesItsDatabaseAtTheFirstStatement() {
+        ThreadLocal<String> tenant = new ThreadLocal<>();
+        AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
+            @Override
+            protected Object determineCurrentLookupKey() {
+                return tenant.get();
+            }
+        };
+        router.setTargetDataSources(new HashMap<>(Map.of("one", source)));
+        router.afterPropertiesSet();
+        LazyConnectionDataSourceProxy lazy = new LazyConnectionDataSourceProxy(router);
+        lazy.setDefaultAutoCommit(true);
+        lazy.setDefaultTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+        application(lazy, Locked.class).run(context -> {
+            TransactionTemplate transactions = new TransactionTemplate(context.getBean(JdbcTransactionManager.class));
+            Locked locked = context.getBean(Locked.class);
+            PausableDataSource.CONNECTIONS.set(0);
+            locked.call(() -> transactions.execute(empty -> true));
+            locked.call(() -> transactions.execute(status -> {
+                assertThat(PausableDataSource.CONNECTIONS.get()).isZero();
+                tenant.set("one");
+                new JdbcTemplate(lazy).update("update stock set quantity = 1");
+                assertThat(inAnotherThread(this::locksHeld)).isOne();
+                return true;
+            }));
+        });
+        assertThat(quantity()).isOne();
+    }
+
+    @Test
+    void aTransactionMayBeginWithSetTransaction() {
+        first.stock().locked(() -> first.transactions("jdbc").executeWithoutResult(status -> {
+            database.execute("set transaction isolation level serializable");
+            sellOne();
+            assertThat(inAnotherThread(this::locksHeld)).isOne();
+        }));
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK - 1);
+    }
+
+    private static LockConfiguration shedLockFor(Duration atMost) {
+        return new LockConfiguration(Instant.now(), "stock", atMost, Duration.ZERO);
+    }
+
+    @Test
+    void aShedLockTaskThatOutrunsItsLimitCommitsAndHoldsNobodyUp() {
+        Instance polite = start(kind(), List.of(), "baton.fence.timeout=1s", "baton.fence.end-sessions=false");
+        SimpleLock lock = new BatonLockProvider(first.client(), "/locks")
+                .lock(shedLockFor(Duration.ofHours(1)))
+                .orElseThrow();
+        first.transactions("jdbc").executeWithoutResult(status -> {
+            write(1);
+            SimpleLock brief = lock.extend(Duration.ofMillis(1), Duration.ZERO).orElseThrow();
+            inAnotherThread(() -> {
+                polite.stock().locked(() -> polite.transactions("jdbc").execute(next -> count("select 1")));
+                return null;
+            });
+            write(2);
+            brief.unlock();
+        });
+        assertThat(quantity()).isEqualTo(2);
+    }
+
+    /** Returns the most locks that were held around any statement or commit of some work. */
+    private int mostLocksDuring(Runnable work) {
+        AtomicInteger most = new AtomicInteger();
+        PausableDataSource.AT_EACH_POINT.set(() -> most.accumulateAndGet(inAnotherThread(this::locksHeld), Math::max));
+        try {
+            work.run();
+        } finally {
+            PausableDataSource.AT_EACH_POINT.remove();
         }
+        return most.get();
+    }
+
+    /** JPA sends the write only at the commit, after the thread has left the lock. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLockInsideATransactionFencesItsDeferredWrites(boolean registry) {
+        Runnable sale = () -> first.transactions("jpa").executeWithoutResult(status -> {
+            Shop.Item tea = EntityManagerFactoryUtils.getTransactionalEntityManager(entities)
+                    .find(Shop.Item.class, "tea");
+            Runnable unlock;
+            if (registry) {
+                Lock lock = new BatonLockRegistry(first.client(), "/locks").obtain("stock");
+                lock.lock();
+                unlock = lock::unlock;
+            } else {
+                unlock = new BatonLockProvider(first.client(), "/locks")
+                        .lock(shedLockFor(Duration.ofHours(1)))
+                        .orElseThrow()::unlock;
+            }
+            tea.quantity--;
+            unlock.run();
+        });
+        assertThat(mostLocksDuring(sale)).isOne();
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK - 1);
+        first.stock().locked(() -> {}); // the release is asynchronous
+    }
+
+    @Test
+    void aLeaderInItsCallersTransactionIsFencedAndFailsOnlyAnOldSnapshot() {
+        Instance instance = start(kind(), List.of(BatonLeaderAutoConfiguration.class, Leader.class));
+        Leader leader = instance.context().getBean(Leader.class);
+        AtomicBoolean leads = new AtomicBoolean();
+        until(() -> {
+            leader.lead(() -> leads.set(true));
+            return leads.get();
+        });
+        TransactionTemplate transactions = instance.transactions("jdbc");
+        transactions.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
+        Runnable tick = () -> transactions.executeWithoutResult(status -> {
+            quantity();
+            leader.lead(this::sellOne);
+        });
+
+        assertThatThrownBy(tick::run).isInstanceOf(TransientDataAccessException.class);
+        assertThat(mostLocksDuring(tick)).isOne();
+
+        EntityManager shared = SharedEntityManagerCreator.createSharedEntityManager(
+                instance.context().getBean(EntityManagerFactory.class));
+        assertThat(mostLocksDuring(() -> instance.transactions("jpa").executeWithoutResult(status -> {
+                    Shop.Item tea = shared.find(Shop.Item.class, "tea");
+                    leader.lead(() -> tea.quantity--);
+                })))
+                .isOne();
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK - 2);
+        instance.context().close();
+    }
+
+    @Test
+    void aTransactionThatStaysOpenAfterItsLockIsEndedOnlyIfItHasWritten() throws SQLException {
+        Instance impatient = start(kind(), List.of(), "baton.fence.timeout=2s");
+        try (Connection connection = first.source().getConnection()) {
+            connection.setAutoCommit(false);
+            JdbcTemplate own = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+            first.stock().locked(() -> own.execute("select 1"));
+            assertThat(locksHeld()).isZero();
+
+            first.stock().locked(() -> own.update("update stock set quantity = 0"));
+            impatient.stock().sellWithJdbc(() -> {});
+
+            assertThatThrownBy(connection::commit).isInstanceOf(SQLException.class);
+        }
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK - 1);
+    }
+
+    @Test
+    void aJobSendsNothingMoreInAutoCommitMode() {
+        AtomicInteger points = new AtomicInteger();
+        withJpa(() -> source, Map.of(), Job.class).run(context -> Job.run(context, () -> {
+            PausableDataSource.AT_EACH_POINT.set(points::incrementAndGet);
+            try {
+                return new JdbcTemplate(context.getBean(DataSource.class)).update("update stock set quantity = 1") > 0;
+            } finally {
+                PausableDataSource.AT_EACH_POINT.remove();
+            }
+        }));
+        assertThat(points).hasValue(2);
+    }
+
+    @Test
+    void aWriteInAutoCommitModeKeepsItsMeaning() throws SQLException {
+        database.execute("create table orders (id serial primary key, n int not null)");
+        try (Connection connection = first.source().getConnection()) {
+            JdbcTemplate sql = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+            first.stock().locked(() -> {
+                KeyHolder keys = new GeneratedKeyHolder();
+                sql.update(own -> own.prepareStatement("insert into orders (n) values (1)", new String[] {"id"}), keys);
+                assertThat(keys.getKey().intValue()).isOne();
+                sql.batchUpdate("insert into orders (n) values (2)", "insert into orders (n) values (3)");
+                assertThatThrownBy(() -> sql.update("insert into orders (n) values (null)"))
+                        .isInstanceOf(DataIntegrityViolationException.class);
+                assertThat(count("select count(*) from orders")).isEqualTo(3);
+
+                sql.execute("begin");
+                sql.update("delete from orders");
+                sql.execute("rollback");
+
+                sql.setFetchSize(url.startsWith("jdbc:mysql") ? Integer.MIN_VALUE : 1);
+                assertThat(sql.queryForList("with o as (select n from orders) select n from o", Integer.class))
+                        .containsExactlyInAnyOrder(1, 2, 3);
+                assertThat(locksHeld()).isZero();
+            });
+            assertThat(connection.getAutoCommit()).isTrue();
+        }
+    }
+
+    /** The failure stands for any error, timeout or interrupt. The connection stays borrowed, as with open-in-view. */
+    @Test
+    void aWriteInAutoCommitModeKeepsNoLockAndIsNotRepeatedWhereverItFails() throws SQLException {
+        for (int point = 1, passed = 1; passed >= point - 1; point++) {
+            write(INITIAL_STOCK);
+            AtomicInteger points = new AtomicInteger();
+            int at = point;
+            try (HikariDataSource own = newPool(1)) {
+                PausableDataSource.NEXT_ROUTE.set(own);
+                Connection connection = first.source().getConnection();
+                JdbcTemplate sql = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+                PausableDataSource.AT_EACH_POINT.set(() -> {
+                    if (points.incrementAndGet() == at) {
+                        throw new IllegalStateException("injected");
+                    }
+                });
+                Throwable failure = catchThrowable(
+                        () -> first.stock().locked(() -> sql.update("update stock set quantity = quantity - 1")));
+                PausableDataSource.AT_EACH_POINT.remove();
+
+                until(() -> locksHeld() == 0);
+                assertThat(INITIAL_STOCK - quantity()).as("at point %d", at).isBetween(failure == null ? 1 : 0, 1);
+                assertThat(!connection.isValid(10) || connection.getAutoCommit()).isTrue();
+            }
+            passed = points.get();
+        }
+    }
+
+    @Test
+    void aWriteThatTimesOutAtTheFenceIsNotSentAndKeepsNoLock() {
+        Instance polite = start(kind(), List.of(), "baton.fence.timeout=1s", "baton.fence.end-sessions=false");
+        Supplier<FencedLease> holders = holdersOf(Recipe.LOCK);
+        under(holders.get(), first.transactions("jdbc"), status -> {
+            quantity();
+            return inAnotherThread(() -> {
+                LeaseScope.swap(new LeaseScope(holders.get(), null, null));
+                assertThatThrownBy(() -> polite.sql().update("update stock set quantity = 0"))
+                        .isInstanceOf(QueryTimeoutException.class);
+                return null;
+            });
+        });
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK);
+    }
+
+    @Test
+    void twoProxiesActAsOneEvenIfAWrapperHidesTheInner() {
+        for (boolean opaque : List.of(false, true)) {
+            DataSource wrapper = new DelegatingDataSource(first.source()) {
+                @Override
+                public Connection getConnection() throws SQLException {
+                    ProxyFactory proxy = new ProxyFactory(Connection.class, (MethodInterceptor) call ->
+                            opaque && call.getMethod().getName().equals("isWrapperFor") ? false : call.proceed());
+                    proxy.setTarget(super.getConnection());
+                    return (Connection) proxy.getProxy();
+                }
+            };
+            withJpa(() -> wrapper, Map.of(), Locked.class).run(context -> {
+                assertThat(fencedUnderLock(context)).isTrue();
+                JdbcTemplate sql = new JdbcTemplate(context.getBean(DataSource.class));
+                context.getBean(Locked.class).call(() -> sql.update("update stock set quantity = quantity - 1") > 0);
+            });
+        }
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK - 2);
+    }
+
+    @Test
+    void withAListOnlyTheListedManagersDataSourceActs() {
+        application(pool, Locked.class)
+                .withBean("warehouse", DataSource.class, () -> source)
+                .withPropertyValues("baton.fence.transaction-managers=transactions")
+                .run(context -> {
+                    assertThat(fencedUnderLock(context)).isTrue();
+                    JdbcTemplate other = new JdbcTemplate(context.getBean(DataSource.class));
+                    assertThat(mostLocksDuring(() -> context.getBean(Locked.class)
+                                    .call(() -> other.update("update stock set quantity = 1") > 0)))
+                            .isZero();
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"42883, true", "HY000, true", "42883, false"})
+    @ExtendWith(OutputCaptureExtension.class)
+    void aWarehouseThatRejectsTheProbeIsLeftAlone(String state, boolean autoCommit, CapturedOutput output) {
+        AtomicInteger rejected = new AtomicInteger();
+        DataSource warehouse = new DelegatingDataSource(pool) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                connection.setAutoCommit(autoCommit);
+                ProxyFactory proxy = new ProxyFactory(Connection.class, (MethodInterceptor) call -> {
+                    if (call.getMethod().getName().equals("prepareStatement")) {
+                        rejected.incrementAndGet();
+                        throw new SQLException("unknown function", state);
+                    }
+                    return call.proceed();
+                });
+                proxy.setTarget(connection);
+                return (Connection) proxy.getProxy();
+            }
+        };
+        Applications.runner()
+                .withPropertyValues("baton.connect-string=" + server.connectString())
+                .withBean("warehouse", DataSource.class, () -> warehouse)
+                .withUserConfiguration(Locked.class)
+                .run(context -> {
+                    JdbcTemplate sql = new JdbcTemplate(context.getBean(DataSource.class));
+                    for (int i = 0; i < 3; i++) {
+                        context.getBean(Locked.class).call(() -> sql.update("update stock set quantity = 1") > 0);
+                    }
+                });
+        assertThat(rejected).hasValue(1);
+        assertThat(output.getAll()).containsOnlyOnce("the data source warehouse is not fenced");
     }
 }

@@ -1,5 +1,18 @@
 package dev.baton.spring.fence;
 
+import org.springframework.jdbc.core.JdbcTemplate;
+import java.util.concurrent.locks.Lock;
+import dev.baton.spring.lock.BatonLockRegistry;
+import dev.baton.client.BatonClient;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import dev.baton.spring.annotation.ClusterLock;
+import dev.baton.spring.annotation.LeaderOnly;
+import reactor.core.publisher.Mono;
+import io.r2dbc.spi.ConnectionFactory;
+import org.mockito.Mockito;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static dev.baton.spring.fence.Applications.transact;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -95,18 +108,6 @@ class DefaultFencesTest {
         return posingAs("Oracle", "jdbc:oracle:thin:@shop", inMemory);
     }
 
-    private DataSource router() {
-        AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
-            @Override
-            protected Object determineCurrentLookupKey() {
-                return "tenant";
-            }
-        };
-        router.setTargetDataSources(new HashMap<>(Map.of("tenant", inMemory)));
-        router.afterPropertiesSet();
-        return router;
-    }
-
     @Test
     void nothingHappensWithoutJdbcOrWithABroker() {
         runsUnderALock(Applications.runner(server.connectString(), BrokerTransactions::new, Locked.class));
@@ -125,7 +126,7 @@ class DefaultFencesTest {
         } finally {
             PausableDataSource.AT_EACH_POINT.remove();
         }
-        assertThat(points).as("before and after the application's commit").hasValue(2);
+        assertThat(points).as("around the application's query and commit").hasValue(4);
         for (String url : List.of("jdbc:hsqldb:mem:shop", "jdbc:derby:memory:shop", "jdbc:sqlite:shop.db")) {
             runsUnderALock(with(posingAs("another", url, inMemory), Locked.class));
         }
@@ -160,22 +161,6 @@ class DefaultFencesTest {
     }
 
     @Test
-    void aRouterBehindALazyProxyIsRefusedForLocksOnly() {
-        // Tracing libraries put a wrapper around each data source.
-        DataSource lazy =
-                new DelegatingDataSource(new LazyConnectionDataSourceProxy(new DelegatingDataSource(router())));
-        isRefusedForLocksOnly(() -> new JdbcTransactionManager(lazy), "at the first statement");
-    }
-
-    @Test
-    void anyDataSourceOfTheApplicationBehindALazyProxyMayBeARouter() {
-        DataSource choosesSchema = new DelegatingDataSource(inMemory) {};
-        with(new LazyConnectionDataSourceProxy(choosesSchema), Locked.class)
-                .run(context -> assertThat(context).getFailure().hasMessageContaining("setReadOnlyDataSource"));
-        runsUnderALock(with(new LazyConnectionDataSourceProxy(new DelegatingDataSource(inMemory)), Locked.class));
-    }
-
-    @Test
     @Tag("extended") // waits for the limit
     void aDatabaseThatDoesNotAnswerDoesNotHoldUpTheStartup() {
         CompletableFuture<Void> started = new CompletableFuture<>();
@@ -191,15 +176,6 @@ class DefaultFencesTest {
             assertThat(context.getBean(Locked.class).call(() -> transact(context)))
                     .isTrue();
         });
-    }
-
-    @Test
-    void aRouterThatHibernateAsksLateIsRefused() {
-        var settings = Map.of("hibernate.connection.provider_disables_autocommit", true);
-        try (EntityManagerFactory factory = FenceSuite.entitiesOf(router(), settings)) {
-            Applications.runner(server.connectString(), () -> new JpaTransactionManager(factory), Locked.class)
-                    .run(context -> assertThat(context).getFailure().hasMessageContaining("at the first statement"));
-        }
     }
 
     @Test
@@ -251,5 +227,80 @@ class DefaultFencesTest {
             assertThatThrownBy(() -> context.getBean(Locked.class).call(() -> transact(context)))
                     .hasMessageContainingAll("the database is Oracle", "baton.fence.enabled=false");
         });
+    }
+
+    @Test
+    void aWriteWithoutATransactionIsRefusedOnlyUnderALockAndOnAManagersDatabase() {
+        new JdbcTemplate(inMemory).execute("create table notes (n int)");
+        ApplicationContextRunner warehouse = Applications.runner()
+                .withPropertyValues("baton.connect-string=" + server.connectString())
+                .withBean("oracle", DataSource.class, this::oracle);
+        warehouse.run(context -> context.getBean(LockTemplate.class).run("work", () -> insert(context)));
+        warehouse.withUserConfiguration(Managed.class).run(context -> {
+            LockTemplate locks = context.getBean(LockTemplate.class);
+            locks.run("work", () -> new JdbcTemplate(context.getBean(DataSource.class)).execute("select 1"));
+            assertThatThrownBy(() -> locks.run("work", () -> insert(context)))
+                    .hasMessageContainingAll("the database is Oracle", "baton.fence.enabled=false");
+
+            Lock lock = new BatonLockRegistry(context.getBean(BatonClient.class), "/locks").obtain("work");
+            lock.lock();
+            try {
+                insert(context);
+                assertThat(transact(context)).isTrue();
+            } finally {
+                lock.unlock();
+            }
+        });
+        assertThat(new JdbcTemplate(inMemory).queryForObject("select count(*) from notes", Integer.class))
+                .isEqualTo(2);
+    }
+
+    static class Managed {
+        @Bean
+        JdbcTransactionManager transactions(DataSource source) {
+            return new JdbcTransactionManager(source);
+        }
+    }
+
+    private static void insert(ApplicationContext context) {
+        new JdbcTemplate(context.getBean(DataSource.class)).update("insert into notes values (1)");
+    }
+
+    static class ReactiveLocked {
+        @ClusterLock(name = "work")
+        public Mono<String> call() {
+            return Mono.just("done");
+        }
+    }
+
+    static class ReactiveLeader {
+        @LeaderOnly("billing")
+        public Mono<Void> lead() {
+            return Mono.empty();
+        }
+    }
+
+    private ApplicationContextRunner withR2dbc(String database, Class<?> bean) {
+        ConnectionFactory factory = Mockito.mock(ConnectionFactory.class);
+        Mockito.when(factory.getMetadata()).thenReturn(() -> database);
+        return with(inMemory, bean).withBean(ConnectionFactory.class, () -> factory);
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {ReactiveLocked.class, ReactiveLeader.class})
+    void aReactiveMethodWithR2dbcIsRefusedUnlessTheApplicationAcceptsThat(Class<?> bean) {
+        ApplicationContextRunner reactive = withR2dbc("PostgreSQL", bean);
+        for (ApplicationContextRunner refused :
+                List.of(reactive, reactive.withClassLoader(new FilteredClassLoader("org.springframework.jdbc")))) {
+            refused.run(context -> assertThat(context).getFailure().hasMessageContaining("R2DBC cannot be fenced"));
+        }
+        for (ApplicationContextRunner accepted : List.of(
+                reactive.withPropertyValues("baton.fence.transaction-managers=transactions"),
+                reactive.withPropertyValues("baton.fence.enabled=false"),
+                withR2dbc("H2", bean),
+                withR2dbc("PostgreSQL", Locked.class),
+                with(inMemory, bean))) {
+            accepted.run(context -> assertThat(context).hasNotFailed());
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.baton.spring.fence;
 
+import org.springframework.context.support.GenericApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -79,7 +80,9 @@ abstract class FenceSuite {
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private Path directory;
-    private EntityManagerFactory entities;
+
+    /** That of the first instance. */
+    EntityManagerFactory entities;
 
     String url;
     HikariDataSource pool;
@@ -136,9 +139,9 @@ abstract class FenceSuite {
             otherDatabase = closeAtEnd(new HikariDataSource());
             otherDatabase.setJdbcUrl(url.replaceFirst("(shop|postgres|fence)(?=[?;])", "other"));
             otherDatabase.setMinimumIdle(0);
-            entities = closeAtEnd(entitiesOf(source, Map.of()));
             server = closeAtEnd(EmbeddedBaton.start());
             first = start(kind(), List.of());
+            entities = first.context().getBean(EntityManagerFactory.class);
             second = start(kind(), List.of());
         }
         database.update("update stock set quantity = ?", INITIAL_STOCK);
@@ -162,9 +165,12 @@ abstract class FenceSuite {
                 .properties(kind == null ? Map.of() : Map.of("baton.fence.enabled", kind))
                 .web(WebApplicationType.NONE)
                 .bannerMode(Banner.Mode.OFF)
-                .initializers(context -> {
-                    context.getBeanFactory().registerSingleton("dataSource", source);
-                    context.getBeanFactory().registerSingleton("entities", entities);
+                .initializers((GenericApplicationContext context) -> {
+                    context.registerBean("dataSource", DataSource.class, () -> source);
+                    context.registerBean(
+                            "entities",
+                            EntityManagerFactory.class,
+                            () -> entitiesOf(context.getBean("dataSource", DataSource.class), Map.of()));
                 })
                 .run(
                         "--baton.connect-string=" + server.connectString(),
@@ -186,6 +192,14 @@ abstract class FenceSuite {
             return context.getBean(Shop.Stock.class);
         }
 
+        DataSource source() {
+            return context.getBean("dataSource", DataSource.class);
+        }
+
+        JdbcTemplate sql() {
+            return new JdbcTemplate(source());
+        }
+
         BatonClient client() {
             return context.getBean(BatonClient.class);
         }
@@ -199,8 +213,18 @@ abstract class FenceSuite {
         }
     }
 
-    /** The ways in which an application reads the stock and writes it back. */
-    enum Style {
+    /** A way in which an application reads the stock and writes it back. */
+    sealed interface Way permits Style, Custom {}
+
+    non-sealed interface Custom extends Way {
+        /** Tells the race about a lease that is not the current one of an annotated method. */
+        ThreadLocal<FencedLease> LEASE = new ThreadLocal<>();
+
+        void sell(Instance instance, Runnable afterRead) throws Exception;
+    }
+
+    /** The ways that both fences cover. */
+    enum Style implements Way {
         JDBC,
         JPA,
         /** Takes the lock in code, and calls a transactional service. */
@@ -245,7 +269,7 @@ abstract class FenceSuite {
         PausableDataSource.EXHAUSTED.set(true);
         try {
             assertThatThrownBy(() -> first.stock().sellWithJdbc(() -> {}))
-                    .hasMessageContainingAll("/locks/stock", "the pool is exhausted")
+                    .hasStackTraceContaining("the pool is exhausted")
                     .hasMessageNotContainingAny("fence", "paused");
         } finally {
             PausableDataSource.EXHAUSTED.remove();
@@ -266,7 +290,7 @@ abstract class FenceSuite {
     }
 
     List<Integer> pointsThatLoseAnUpdate(
-            Instance holder, Instance successor, Style style, Loss loss, Executable cleanUp) throws Exception {
+            Instance holder, Instance successor, Way style, Loss loss, Executable cleanUp) throws Exception {
         List<Integer> losing = new ArrayList<>();
         int point = 1;
         for (; ; point++) {
@@ -290,7 +314,7 @@ abstract class FenceSuite {
      *
      * @return the number of confirmed sales, or 0 if the update finishes before reaching that point
      */
-    private int race(Instance holder, Instance successor, Style style, int point, Loss loss, Executable cleanUp)
+    private int race(Instance holder, Instance successor, Way style, int point, Loss loss, Executable cleanUp)
             throws Exception {
         assertThatNoException().isThrownBy(cleanUp::execute);
         CompletableFuture<FencedLease> paused = new CompletableFuture<>();
@@ -299,7 +323,7 @@ abstract class FenceSuite {
         Sale former = new Sale(holder, style, () -> {});
         former.start(() -> {
             if (passed.incrementAndGet() == point) {
-                paused.complete(CurrentLease.get());
+                paused.complete(Custom.LEASE.get() == null ? CurrentLease.get() : Custom.LEASE.get());
                 resume.join();
             }
         });
@@ -354,14 +378,14 @@ abstract class FenceSuite {
         volatile boolean confirmed;
 
         private final Instance instance;
-        private final Style style;
+        private final Way way;
         private final Runnable afterRead;
         private volatile Connection outer;
         private Thread thread;
 
-        Sale(Instance instance, Style style, Runnable afterRead) {
+        Sale(Instance instance, Way way, Runnable afterRead) {
             this.instance = instance;
-            this.style = style;
+            this.way = way;
             this.afterRead = afterRead;
         }
 
@@ -370,7 +394,10 @@ abstract class FenceSuite {
                 PausableDataSource.AT_EACH_POINT.set(atEachPoint);
                 PausableDataSource.SETTINGS.set(poolSettings);
                 try {
-                    sell();
+                    switch (way) {
+                        case Style style -> sell(style);
+                        case Custom custom -> custom.sell(instance, afterRead);
+                    }
                     confirmed = true;
                     done.complete(null);
                 } catch (Throwable e) {
@@ -381,7 +408,7 @@ abstract class FenceSuite {
             thread.start();
         }
 
-        private void sell() {
+        private void sell(Style style) {
             Shop.Stock stock = instance.stock();
             switch (style) {
                 case JDBC -> stock.sellWithJdbc(afterRead);
@@ -397,7 +424,7 @@ abstract class FenceSuite {
                     stock.locked(() -> {
                         PausableDataSource.routed(
                                 otherDatabase,
-                                () -> instance.transactions("jdbc").execute(status -> null));
+                                () -> instance.transactions("jdbc").execute(status -> count("select 1")));
                         sellInTwoTransactions();
                     });
                 case LATE_ROUTE -> {
@@ -420,6 +447,7 @@ abstract class FenceSuite {
             TransactionTemplate transactions = instance.transactions("jdbc");
             transactions.executeWithoutResult(status -> {
                 outer = DataSourceUtils.getConnection(source);
+                count("select 1");
                 try {
                     transactions.executeWithoutResult(nested -> {
                         int quantity = quantity();
@@ -502,6 +530,7 @@ abstract class FenceSuite {
 
         CompletableFuture<Integer> successor = under(holders.get(), transactions, outer -> {
             Connection aborted = DataSourceUtils.getConnection(source);
+            quantity();
             outer.setRollbackOnly();
             return transactions.execute(nested -> {
                 assertThatNoException().isThrownBy(aborted::rollback);
@@ -526,10 +555,10 @@ abstract class FenceSuite {
 
     /** Sells an item in the current transaction. The successor begins its own sale between the read and the write. */
     CompletableFuture<Integer> sellWhileASuccessorBegins(Supplier<FencedLease> holders) {
+        int read = quantity();
         FencedLease successor = inAnotherThread(holders::get);
         TransactionTemplate transactions = second.transactions("jdbc");
         transactions.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
-        int read = quantity();
         CompletableFuture<Integer> sale = CompletableFuture.supplyAsync(
                 () -> under(successor, transactions, status -> sellOne()), task -> new Thread(task).start());
         until(() -> sale.isDone() || hasWaiter());
@@ -543,6 +572,7 @@ abstract class FenceSuite {
         TransactionTemplate transactions = first.transactions(manager);
         first.stock()
                 .locked(() -> transactions.executeWithoutResult(outer -> transactions.executeWithoutResult(middle -> {
+                    quantity();
                     transactions.executeWithoutResult(inner -> write(1));
                     transactions.executeWithoutResult(inner -> write(2));
                 })));
