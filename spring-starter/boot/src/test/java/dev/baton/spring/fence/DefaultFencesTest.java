@@ -10,7 +10,7 @@ import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.LeaderOnly;
 import reactor.core.publisher.Mono;
 import io.r2dbc.spi.ConnectionFactory;
-import org.mockito.Mockito;
+import io.r2dbc.spi.ConnectionFactoryMetadata;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import static dev.baton.spring.fence.Applications.transact;
@@ -281,8 +281,17 @@ class DefaultFencesTest {
     }
 
     private ApplicationContextRunner withR2dbc(String database, Class<?> bean) {
-        ConnectionFactory factory = Mockito.mock(ConnectionFactory.class);
-        Mockito.when(factory.getMetadata()).thenReturn(() -> database);
+        ConnectionFactory factory = new ConnectionFactory() {
+            @Override
+            public Mono<io.r2dbc.spi.Connection> create() {
+                return Mono.never();
+            }
+
+            @Override
+            public ConnectionFactoryMetadata getMetadata() {
+                return () -> database;
+            }
+        };
         return with(inMemory, bean).withBean(ConnectionFactory.class, () -> factory);
     }
 

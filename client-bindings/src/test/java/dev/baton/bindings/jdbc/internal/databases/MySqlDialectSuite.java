@@ -60,7 +60,7 @@ abstract class MySqlDialectSuite extends ServerDialectSuite {
                     (proxy, method, arguments) ->
                             method.getName().equals("getMetaData") ? metadata : method.invoke(physical, arguments));
             assertThat(Databases.isEmbedded(borrowed)).isFalse();
-            DatabaseLocks.of(borrowed, /* afresh= */ false);
+            DatabaseLocks.of(borrowed, /* afresh= */ false, /* empty= */ true);
             FENCE.raise(borrowed, lock);
         }
         assertThat(asked).hasValue(1);

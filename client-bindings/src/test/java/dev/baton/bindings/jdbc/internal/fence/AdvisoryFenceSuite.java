@@ -577,7 +577,7 @@ abstract class AdvisoryFenceSuite {
 
     @Test
     void aFormerHolderThatPausesInTheFenceDoesNotBlockItsSuccessor() throws SQLException {
-        for (int point = 1; point <= 8; point++) {
+        for (int point = 1; ; point++) {
             int at = point;
             AtomicInteger passed = new AtomicInteger();
             Lease former = new Lease();
@@ -593,6 +593,10 @@ abstract class AdvisoryFenceSuite {
                 }
             };
             Throwable failure = catchThrowable(() -> begin(patient, observed(connection, pause), former));
+            if (passed.get() < point) {
+                assertThat(point).as("points in the identification, the pass and the share").isGreaterThan(4);
+                return;
+            }
             assertThat(begun).as("at point %d: %s", point, failure).hasSize(1);
             connection.abort(Runnable::run);
         }
