@@ -35,7 +35,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       lock, and the caller gets a {@link dev.baton.recipes.LockLostException}. A method without a transaction runs to
  *       completion before the exception is thrown.
  *   <li><b>Fencing:</b> a holder can still pause right before its commit. The database fence keeps its JDBC or JPA
- *       transaction from overlapping with its successor's. For other resources, use {@link CurrentLease#fencingToken()}.
+ *       writes from overlapping with its successor's. For other resources, use {@link CurrentLease#fencingToken()}.
  *   <li><b>Threads:</b> the calling thread waits for the lock and runs the method.
  *   <li><b>Futures:</b> if the method returns a {@code CompletableFuture} or a {@code CompletionStage}, the lock is
  *       held until that completes, even if the caller cancels the returned future.

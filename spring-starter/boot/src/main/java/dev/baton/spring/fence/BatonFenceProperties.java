@@ -14,14 +14,15 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Configuration properties for the database fence.
  *
- * @param enabled Which fence protects the transactions of methods with @ClusterLock, @LeaderOnly, @ClusterScheduled
- *     and @QueueListener. Unset: one that uses the database's locks. With true: one that uses a table. With false: none.
+ * @param enabled Which fence protects the writes under locks, leaderships, jobs and queue items. Unset: one that wraps
+ *     the data sources and uses the database's locks. With true: one that uses a table. With false: none.
  * @param initializeSchema When to create the fence table: embedded (in-memory databases only), always or never.
  * @param tableName Name of the fence table, optionally with its schema.
  * @param timeout How long a transaction waits for another transaction under the same lock, such as a paused holder's.
  * @param retention How long an unused row stays in the fence table. It must exceed the timeout by at least a
  *     minute, and should be longer than any transaction.
- * @param transactionManagers Bean names of the transaction managers to fence. By default, all of them.
+ * @param transactionManagers Bean names of the transaction managers whose data sources are fenced. By default, all
+ *     data sources are.
  * @param endSessions Whether the default fence ends the database sessions of former holders that block it for too long.
  */
 @ConfigurationProperties("baton.fence")
