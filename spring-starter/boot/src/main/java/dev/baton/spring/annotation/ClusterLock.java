@@ -32,8 +32,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *   <li><b>Lock not acquired:</b> the method does not run, and the caller gets a {@link LockNotAcquiredException}.
  *       A {@link QueueListener} gets its item again later, and loses an attempt only if the server refuses the lock.
  *   <li><b>Lock lost:</b> the transaction rolls back if the client cannot prove before the commit that it holds the
- *       lock, and the caller gets a {@link dev.baton.recipes.LockLostException}. A method without a transaction runs to
- *       completion before the exception is thrown.
+ *       lock, and the caller gets a {@link dev.baton.recipes.LockLostException}. A method without a transaction gets
+ *       it from its next fenced write, or else runs to completion before it is thrown.
  *   <li><b>Fencing:</b> a holder can still pause right before its commit. The database fence keeps its JDBC or JPA
  *       writes from overlapping with its successor's. For other resources, use {@link CurrentLease#fencingToken()}.
  *   <li><b>Threads:</b> the calling thread waits for the lock and runs the method.

@@ -12,7 +12,8 @@ import java.util.concurrent.locks.Lock;
  *       holder sees the changes. If the lock was lost, the transaction rolls back.
  *   <li>A transaction during which its thread has held the lock commits only if the client can prove that it still holds
  *       the lock. Otherwise it rolls back with a {@link dev.baton.recipes.LockLostException}, or with the exception of
- *       {@code unlock()} if it has called that method and the lock is lost. The default database fence covers the thread's writes.
+ *       {@code unlock()} if it has called that method and the lock is lost.
+ *   <li>The default database fence covers what the thread writes while it holds the lock, also in auto-commit mode.
  *   <li>In a callback after a transaction, such as a {@code @TransactionalEventListener} without {@code @Async},
  *       acquiring the lock throws an {@link IllegalStateException}, unless the thread already holds it.
  *   <li>{@link #lock()} waits indefinitely, even across connection loss and session expiry. But while a transaction of the

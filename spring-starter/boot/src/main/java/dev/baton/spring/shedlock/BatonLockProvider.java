@@ -39,6 +39,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  *   <li>If the client cannot prove that it still holds the lock, a Spring transaction of the thread that acquired it
  *       rolls back with a {@link dev.baton.recipes.LockLostException}. This does not apply if {@code lockAtMostFor} has
  *       released the lock, or to a transaction that begins after {@code lockAtMostFor} or after the task has ended.
+ *   <li>The default database fence covers the thread's transactions, until the lock is released.
  * </ul>
  *
  * <p>New code does not need ShedLock: {@link dev.baton.spring.annotation.LeaderOnly} and

@@ -1,8 +1,5 @@
 package dev.baton.spring.fence;
 
-import dev.baton.spring.jdbc.ManagedDataSource;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.dao.InvalidDataAccessApiUsageException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +8,7 @@ import dev.baton.spring.annotation.ClusterScheduled;
 import dev.baton.spring.annotation.LeaderOnly;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.jdbc.ManagedDataSource;
 import dev.baton.spring.job.BatonJobAutoConfiguration;
 import dev.baton.spring.job.BatonJobRegistry;
 import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
@@ -22,6 +20,8 @@ import java.util.function.Supplier;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.dao.InvalidDataAccessApiUsageException;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;

@@ -65,7 +65,8 @@ class DataSourceProxiesTest {
                             .isTrue();
 
                     pool.evictConnection(pool.getConnection());
-                    assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isZero();
+                    assertThat(pool.getHikariPoolMXBean().getActiveConnections())
+                            .isZero();
                 });
     }
 
@@ -93,7 +94,8 @@ class DataSourceProxiesTest {
     void anotherChoiceOfFenceInstallsNoProxy() {
         withBootsPool
                 .withPropertyValues("baton.fence.enabled=false")
-                .run(context -> assertThat(context.getBean(DataSource.class)).isExactlyInstanceOf(HikariDataSource.class));
+                .run(context ->
+                        assertThat(context.getBean(DataSource.class)).isExactlyInstanceOf(HikariDataSource.class));
     }
 
     static class Refreshed {
@@ -173,9 +175,9 @@ class DataSourceProxiesTest {
             application.withBean(DataSource.class, () -> bean).run(context -> {
                 DataSource proxy = context.getBean(DataSource.class);
                 new TransactionTemplate(new JdbcTransactionManager(proxy))
-                        .executeWithoutResult(status -> assertThat(
-                                        ConnectionFence.find(DataSourceUtils.getConnection(bare)))
-                                .isNotNull());
+                        .executeWithoutResult(
+                                status -> assertThat(ConnectionFence.find(DataSourceUtils.getConnection(bare)))
+                                        .isNotNull());
             });
         }
     }
@@ -242,6 +244,7 @@ class DataSourceProxiesTest {
         DataSource source = context.getBean(DataSource.class);
         JdbcTemplate sql = new JdbcTemplate(source);
         sql.execute("call 1");
-        new TransactionTemplate(new JdbcTransactionManager(source)).executeWithoutResult(status -> sql.execute("call 2"));
+        new TransactionTemplate(new JdbcTransactionManager(source))
+                .executeWithoutResult(status -> sql.execute("call 2"));
     }
 }

@@ -1,30 +1,5 @@
 package dev.baton.spring.fence;
 
-import org.springframework.context.support.GenericApplicationContext;
-import java.util.function.Consumer;
-import org.hibernate.engine.jdbc.connections.spi.AbstractDataSourceBasedMultiTenantConnectionProviderImpl;
-import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
-import org.springframework.jdbc.core.JdbcTemplate;
-import net.javacrumbs.shedlock.core.LockConfiguration;
-import net.javacrumbs.shedlock.core.SimpleLock;
-import java.time.Instant;
-import dev.baton.spring.shedlock.BatonLockProvider;
-import dev.baton.spring.lock.BatonLockRegistry;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.springframework.orm.jpa.EntityManagerFactoryUtils;
-import org.springframework.orm.jpa.SharedEntityManagerCreator;
-import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
-import org.springframework.transaction.TransactionDefinition;
-import org.springframework.dao.TransientDataAccessException;
-import org.springframework.dao.QueryTimeoutException;
-import org.springframework.dao.DataIntegrityViolationException;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
-import org.springframework.jdbc.support.KeyHolder;
-import org.springframework.jdbc.support.GeneratedKeyHolder;
-import dev.baton.spring.intercept.LeaseScope;
-import org.springframework.aop.framework.ProxyFactory;
-import org.aopalliance.intercept.MethodInterceptor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -40,19 +15,33 @@ import dev.baton.spring.embedded.BatonEmbeddedAutoConfiguration;
 import dev.baton.spring.fence.Applications.Job;
 import dev.baton.spring.fence.Applications.Leader;
 import dev.baton.spring.fence.Applications.Locked;
+import dev.baton.spring.intercept.LeaseScope;
+import dev.baton.spring.jdbc.ManagedDataSource;
+import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
+import dev.baton.spring.lock.BatonLockRegistry;
 import dev.baton.spring.lock.LockTemplate;
+import dev.baton.spring.shedlock.BatonLockProvider;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
+import org.hibernate.engine.jdbc.connections.spi.AbstractDataSourceBasedMultiTenantConnectionProviderImpl;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,20 +50,31 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.dao.QueryTimeoutException;
+import org.springframework.dao.TransientDataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.jdbc.support.GeneratedKeyHolder;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.jdbc.support.KeyHolder;
+import org.springframework.orm.jpa.EntityManagerFactoryUtils;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -110,7 +110,9 @@ abstract class DefaultFenceSuite extends FenceSuite {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"TOKEN_COLUMN", "LATE_ROUTE"})
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"TOKEN_COLUMN", "LATE_ROUTE"})
     void noUpdateIsLostWhereverTheHolderPauses(Style style) throws Exception {
         poolSettings = connection -> connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
         assertThat(pointsThatLoseAnUpdate(first, second, style, this::expire, () -> {}))
@@ -118,7 +120,9 @@ abstract class DefaultFenceSuite extends FenceSuite {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"TOKEN_COLUMN", "LATE_ROUTE"})
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"TOKEN_COLUMN", "LATE_ROUTE"})
     void noUpdateIsLostWhereverTheHoldersClockStops(Style style) throws Exception {
         assertThat(pointsThatLoseAnUpdate(first, second, style, this::stopClock, () -> {}))
                 .isEmpty();
@@ -216,7 +220,9 @@ abstract class DefaultFenceSuite extends FenceSuite {
             for (Runnable failure : failures) {
                 assertThatThrownBy(() -> first.stock()
                                 .locked(() -> transactions.executeWithoutResult(status -> {
-                                    Applications.query(transactions.getTransactionManager());
+                                    new JdbcTemplate(ManagedDataSource.of(transactions.getTransactionManager())
+                                                    .source())
+                                            .update("update stock set quantity = 1");
                                     assertThat(inAnotherThread(this::locksHeld)).isEqualTo(1);
                                     failure.run();
                                 })))
@@ -426,15 +432,18 @@ abstract class DefaultFenceSuite extends FenceSuite {
         HikariDataSource manual = newPool(1);
         manual.setAutoCommit(false);
         manual.setTransactionIsolation("TRANSACTION_REPEATABLE_READ");
-        withJpa(() -> manual, Map.of()).run(context -> inView(context, open -> {
-            Supplier<Object> read =
-                    () -> open.createNativeQuery("select quantity from stock").getSingleResult();
-            assertThat(read.get()).isEqualTo(INITIAL_STOCK);
-            write(3);
-            TransactionTemplate transactions = new TransactionTemplate(context.getBean(JpaTransactionManager.class));
-            Object locked = context.getBean(LockTemplate.class).call("work", () -> transactions.execute(t -> read.get()));
-            assertThat(locked).isEqualTo(3);
-        }));
+        withJpa(() -> manual, Map.of())
+                .run(context -> inView(context, open -> {
+                    Supplier<Object> read = () ->
+                            open.createNativeQuery("select quantity from stock").getSingleResult();
+                    assertThat(read.get()).isEqualTo(INITIAL_STOCK);
+                    write(3);
+                    TransactionTemplate transactions =
+                            new TransactionTemplate(context.getBean(JpaTransactionManager.class));
+                    Object locked = context.getBean(LockTemplate.class)
+                            .call("work", () -> transactions.execute(t -> read.get()));
+                    assertThat(locked).isEqualTo(3);
+                }));
     }
 
     @Test
@@ -524,11 +533,12 @@ abstract class DefaultFenceSuite extends FenceSuite {
 
     @Test
     void aTransactionMayBeginWithSetTransaction() {
-        first.stock().locked(() -> first.transactions("jdbc").executeWithoutResult(status -> {
-            database.execute("set transaction isolation level serializable");
-            sellOne();
-            assertThat(inAnotherThread(this::locksHeld)).isOne();
-        }));
+        first.stock()
+                .locked(() -> first.transactions("jdbc").executeWithoutResult(status -> {
+                    database.execute("set transaction isolation level serializable");
+                    sellOne();
+                    assertThat(inAnotherThread(this::locksHeld)).isOne();
+                }));
         assertThat(quantity()).isEqualTo(INITIAL_STOCK - 1);
     }
 
@@ -642,14 +652,17 @@ abstract class DefaultFenceSuite extends FenceSuite {
     @Test
     void aJobSendsNothingMoreInAutoCommitMode() {
         AtomicInteger points = new AtomicInteger();
-        withJpa(() -> source, Map.of(), Job.class).run(context -> Job.run(context, () -> {
-            PausableDataSource.AT_EACH_POINT.set(points::incrementAndGet);
-            try {
-                return new JdbcTemplate(context.getBean(DataSource.class)).update("update stock set quantity = 1") > 0;
-            } finally {
-                PausableDataSource.AT_EACH_POINT.remove();
-            }
-        }));
+        withJpa(() -> source, Map.of(), Job.class)
+                .run(context -> Job.run(context, () -> {
+                    PausableDataSource.AT_EACH_POINT.set(points::incrementAndGet);
+                    try {
+                        return new JdbcTemplate(context.getBean(DataSource.class))
+                                        .update("update stock set quantity = 1")
+                                > 0;
+                    } finally {
+                        PausableDataSource.AT_EACH_POINT.remove();
+                    }
+                }));
         assertThat(points).hasValue(2);
     }
 
@@ -702,7 +715,8 @@ abstract class DefaultFenceSuite extends FenceSuite {
 
                 until(() -> locksHeld() == 0);
                 assertThat(INITIAL_STOCK - quantity()).as("at point %d", at).isBetween(failure == null ? 1 : 0, 1);
-                assertThat(!connection.isValid(10) || connection.getAutoCommit()).isTrue();
+                assertThat(!connection.isValid(10) || connection.getAutoCommit())
+                        .isTrue();
             }
             passed = points.get();
         }

@@ -1,42 +1,33 @@
 package dev.baton.spring.fence;
 
-import org.springframework.jdbc.core.JdbcTemplate;
-import java.util.concurrent.locks.Lock;
-import dev.baton.spring.lock.BatonLockRegistry;
-import dev.baton.client.BatonClient;
-import org.springframework.context.ApplicationContext;
-import org.springframework.context.annotation.Bean;
-import dev.baton.spring.annotation.ClusterLock;
-import dev.baton.spring.annotation.LeaderOnly;
-import reactor.core.publisher.Mono;
-import io.r2dbc.spi.ConnectionFactory;
-import io.r2dbc.spi.ConnectionFactoryMetadata;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static dev.baton.spring.fence.Applications.transact;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.client.BatonClient;
 import dev.baton.spring.TestServer;
+import dev.baton.spring.annotation.ClusterLock;
+import dev.baton.spring.annotation.LeaderOnly;
 import dev.baton.spring.fence.Applications.Job;
 import dev.baton.spring.fence.Applications.Locked;
 import dev.baton.spring.fence.BatonFenceAutoConfigurationTest.BrokerTransactions;
+import dev.baton.spring.lock.BatonLockRegistry;
 import dev.baton.spring.lock.LockTemplate;
-import jakarta.persistence.EntityManagerFactory;
+import io.r2dbc.spi.ConnectionFactory;
+import io.r2dbc.spi.ConnectionFactoryMetadata;
 import jakarta.transaction.Status;
 import jakarta.transaction.UserTransaction;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -47,18 +38,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.MethodBeforeAdvice;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
-import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.jta.JtaTransactionManager;
+import reactor.core.publisher.Mono;
 
 /** Checks the applications that get no default fence. {@code DefaultFenceSuite} checks those that do. */
 @Timeout(120)
@@ -266,14 +260,14 @@ class DefaultFencesTest {
         new JdbcTemplate(context.getBean(DataSource.class)).update("insert into notes values (1)");
     }
 
-    static class ReactiveLocked {
+    public static class ReactiveLocked {
         @ClusterLock(name = "work")
         public Mono<String> call() {
             return Mono.just("done");
         }
     }
 
-    static class ReactiveLeader {
+    public static class ReactiveLeader {
         @LeaderOnly("billing")
         public Mono<Void> lead() {
             return Mono.empty();

@@ -1,6 +1,5 @@
 package dev.baton.spring.fence;
 
-import org.springframework.context.support.GenericApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -56,6 +55,7 @@ import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.orm.jpa.EntityManagerFactoryUtils;
@@ -289,8 +289,8 @@ abstract class FenceSuite {
         return pause;
     }
 
-    List<Integer> pointsThatLoseAnUpdate(
-            Instance holder, Instance successor, Way style, Loss loss, Executable cleanUp) throws Exception {
+    List<Integer> pointsThatLoseAnUpdate(Instance holder, Instance successor, Way style, Loss loss, Executable cleanUp)
+            throws Exception {
         List<Integer> losing = new ArrayList<>();
         int point = 1;
         for (; ; point++) {

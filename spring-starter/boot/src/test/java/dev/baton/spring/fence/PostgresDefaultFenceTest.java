@@ -2,34 +2,35 @@ package dev.baton.spring.fence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+
 import com.zaxxer.hikari.HikariDataSource;
+import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.lock.LockHandle;
+import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.spring.fence.Applications.Locked;
-import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.transaction.TransactionDefinition;
-import org.springframework.jdbc.core.JdbcTemplate;
-import java.util.function.Supplier;
-import java.sql.SQLException;
+import dev.baton.testing.harness.DatabaseServer;
+import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import dev.baton.recipes.lock.LockHandle;
-import dev.baton.recipes.LockLostException;
-import dev.baton.spring.annotation.CurrentLease;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.postgresql.PGStatement;
-import dev.baton.testing.harness.DatabaseServer;
-import java.nio.file.Path;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
 
 class PostgresDefaultFenceTest extends DefaultFenceSuite {
     @Override
@@ -92,8 +93,10 @@ class PostgresDefaultFenceTest extends DefaultFenceSuite {
             other.setAutoCommit(false);
             other.createStatement().execute(update);
             sale = CompletableFuture.runAsync(
-                    () -> first.stock().locked(() -> transactions.executeWithoutResult(status ->
-                            (oneText ? List.of(lock + "; " + update) : List.of(lock, update)).forEach(database::execute))),
+                    () -> first.stock()
+                            .locked(() -> transactions.executeWithoutResult(
+                                    status -> (oneText ? List.of(lock + "; " + update) : List.of(lock, update))
+                                            .forEach(database::execute))),
                     task -> new Thread(task).start());
             until(this::hasWaiter);
             other.commit();
@@ -165,13 +168,14 @@ class PostgresDefaultFenceTest extends DefaultFenceSuite {
 
     @Test
     void aFailedTransactionCanStillReturnToItsSavepoint() {
-        first.stock().locked(() -> first.transactions("jdbc").executeWithoutResult(status -> {
-            database.execute("savepoint mine");
-            assertThatThrownBy(() -> database.execute("select 1 / 0")).hasMessageContaining("division by zero");
-            database.execute("rollback to savepoint mine");
-            sellOne();
-            assertThat(inAnotherThread(this::locksHeld)).isOne();
-        }));
+        first.stock()
+                .locked(() -> first.transactions("jdbc").executeWithoutResult(status -> {
+                    database.execute("savepoint mine");
+                    assertThatThrownBy(() -> database.execute("select 1 / 0")).hasMessageContaining("division by zero");
+                    database.execute("rollback to savepoint mine");
+                    sellOne();
+                    assertThat(inAnotherThread(this::locksHeld)).isOne();
+                }));
     }
 
     @Test

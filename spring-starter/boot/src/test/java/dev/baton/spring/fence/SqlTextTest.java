@@ -82,7 +82,8 @@ class SqlTextTest {
 
     @Test
     void aBatchCountsAsOneText() {
-        SqlText batch = SqlText.of("lock table t").then(SqlText.of("insert into t")).then(SqlText.of("commit"));
+        SqlText batch =
+                SqlText.of("lock table t").then(SqlText.of("insert into t")).then(SqlText.of("commit"));
         assertThat(batch).isEqualTo(SqlText.of("lock table t; insert into t; commit"));
     }
 

@@ -1,5 +1,6 @@
 package dev.baton.spring.fence;
 
+import dev.baton.recipes.LockLostException;
 import dev.baton.spring.fence.FenceSuite.Instance;
 import dev.baton.spring.lock.BatonLockRegistry;
 import dev.baton.spring.lock.FencedRegistryLock;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ConcurrentModificationException;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -80,7 +82,22 @@ enum Write implements FenceSuite.Custom {
         switch (this) {
             case REGISTRY, REGISTRY_AUTO_COMMIT -> underRegistryLock(instance, work);
             case SHEDLOCK -> underShedLock(instance, work);
-            default -> instance.stock().locked(work);
+            default -> underLock(instance, work);
+        }
+    }
+
+    /** Without a transaction of Spring, the call reports a lost lock even if its write has committed. */
+    private static void underLock(Instance instance, Runnable work) {
+        AtomicBoolean sold = new AtomicBoolean();
+        try {
+            instance.stock().locked(() -> {
+                work.run();
+                sold.set(true);
+            });
+        } catch (LockLostException e) {
+            if (!sold.get()) {
+                throw e;
+            }
         }
     }
 

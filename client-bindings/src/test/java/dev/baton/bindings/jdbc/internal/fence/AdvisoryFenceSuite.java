@@ -1,9 +1,5 @@
 package dev.baton.bindings.jdbc.internal.fence;
 
-import java.util.concurrent.TimeUnit;
-import java.sql.SQLTransientException;
-import dev.baton.bindings.jdbc.internal.databases.Table;
-import java.util.OptionalLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -12,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.alibaba.druid.pool.DruidDataSource;
 import dev.baton.bindings.jdbc.TestDatabase;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks;
+import dev.baton.bindings.jdbc.internal.databases.Table;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.recipes.DistributedLease;
@@ -25,6 +22,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.sql.SQLTransientException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -32,11 +30,13 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -494,7 +494,8 @@ abstract class AdvisoryFenceSuite {
         };
         AdvisoryFence fence = new AdvisoryFence(() -> Duration.ofSeconds(2), LONG, true);
 
-        assertThatThrownBy(() -> fence.pass(connect(), List.of(paused), Progress.NONE)).isInstanceOf(LockLostException.class);
+        assertThatThrownBy(() -> fence.pass(connect(), List.of(paused), Progress.NONE))
+                .isInstanceOf(LockLostException.class);
 
         rightful.get(0).commit();
     }
@@ -562,7 +563,8 @@ abstract class AdvisoryFenceSuite {
         Connection connection = connect();
         connection.setAutoCommit(autoCommit);
 
-        Throwable failure = catchThrowable(() -> impatient.pass(observed(connection, pause), List.of(paused), Progress.NONE));
+        Throwable failure =
+                catchThrowable(() -> impatient.pass(observed(connection, pause), List.of(paused), Progress.NONE));
 
         if (passed.get() < point) {
             assertThat(failure).isNull();
@@ -594,7 +596,9 @@ abstract class AdvisoryFenceSuite {
             };
             Throwable failure = catchThrowable(() -> begin(patient, observed(connection, pause), former));
             if (passed.get() < point) {
-                assertThat(point).as("points in the identification, the pass and the share").isGreaterThan(4);
+                assertThat(point)
+                        .as("points in the identification, the pass and the share")
+                        .isGreaterThan(4);
                 return;
             }
             assertThat(begun).as("at point %d: %s", point, failure).hasSize(1);

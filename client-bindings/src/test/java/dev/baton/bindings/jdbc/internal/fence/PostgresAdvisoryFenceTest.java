@@ -1,8 +1,5 @@
 package dev.baton.bindings.jdbc.internal.fence;
 
-import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.OptionalLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -20,12 +17,15 @@ import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientException;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
     @Override
@@ -140,7 +140,10 @@ class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
             }
         };
 
-        assertThat(begin(patient, observed(connection, commitAfterPass), new Lease()).share().tookSnapshot()).isTrue();
+        assertThat(begin(patient, observed(connection, commitAfterPass), new Lease())
+                        .share()
+                        .tookSnapshot())
+                .isTrue();
 
         assertThat(Table.of("test").query(connection, "SELECT n FROM scratch", row -> row.getInt(1)))
                 .containsExactly(7);
@@ -187,7 +190,8 @@ class PostgresAdvisoryFenceTest extends AdvisoryFenceSuite {
         Lease lost = new Lease();
         lost.held = false;
 
-        assertThatThrownBy(() -> patient.pass(connection, List.of(lost), Progress.NONE)).hasMessageContaining("has run out");
+        assertThatThrownBy(() -> patient.pass(connection, List.of(lost), Progress.NONE))
+                .hasMessageContaining("has run out");
 
         connection.rollback();
         assertThat(connection.getSchema()).isEqualTo("pg_catalog");
