@@ -1,5 +1,6 @@
 package dev.baton.spring.fence;
 
+import java.util.LinkedHashSet;
 import dev.baton.bindings.jdbc.internal.databases.Databases;
 import dev.baton.bindings.jdbc.internal.databases.SqlErrors;
 import dev.baton.bindings.jdbc.internal.fence.AdvisoryFence;
@@ -53,13 +54,15 @@ final class ConnectionLocks {
     }
 
     void pass(Collection<ThreadLease> leases, Progress progress) throws SQLException {
-        if (leases.stream().allMatch(one -> passed.contains(one.lease()) || shared.contains(one.lease()))) {
-            return;
+        for (ThreadLease one : leases) {
+            if (!passed.contains(one.lease()) && !shared.contains(one.lease())) {
+                attempt(leases, due -> {
+                    fence.pass(connection, due, progress);
+                    passed = Set.copyOf(due);
+                });
+                return;
+            }
         }
-        attempt(leases, due -> {
-            fence.pass(connection, due, progress);
-            passed = Set.copyOf(due);
-        });
     }
 
     /**
@@ -100,21 +103,23 @@ final class ConnectionLocks {
     }
 
     private void attempt(Collection<ThreadLease> leases, Step step) throws SQLException {
-        List<ThreadLease> due = leases.stream()
-                .filter(one -> !shared.contains(one.lease()) && !one.hasLapsed())
-                .distinct()
-                .toList();
+        Set<FencedLease> due = new LinkedHashSet<>();
+        for (ThreadLease one : leases) {
+            if (!shared.contains(one.lease()) && !one.hasLapsed()) {
+                due.add(one.lease());
+            }
+        }
         if (due.isEmpty() || refusal != null) {
             return;
         }
         try {
-            step.run(due.stream().map(ThreadLease::lease).toList());
+            step.run(List.copyOf(due));
             source.hasWorked = true;
         } catch (LockLostException e) {
-            if (due.stream().noneMatch(ThreadLease::hasLapsed)) {
+            if (leases.stream().noneMatch(one -> due.contains(one.lease()) && one.hasLapsed())) {
                 throw e;
             }
-            attempt(due, step);
+            attempt(leases, step);
         } catch (SQLException e) {
             // A warehouse may speak MySQL's protocol without its error codes. Elsewhere, such an error is an outage.
             boolean imitation = source.manager == null && !source.hasWorked && SqlErrors.isUnclassified(e);

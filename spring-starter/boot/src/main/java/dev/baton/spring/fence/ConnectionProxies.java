@@ -1,5 +1,6 @@
 package dev.baton.spring.fence;
 
+import java.lang.reflect.Constructor;
 import dev.baton.spring.intercept.LeaseScope.Call;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -19,21 +20,23 @@ import org.springframework.util.ReflectionUtils;
 
 /** Shows the calls of a connection and its statements to a {@link ConnectionFence}. Result sets are not wrapped. */
 final class ConnectionProxies {
-    private static final ClassValue<Class<?>[]> INTERFACES = new ClassValue<>() {
+    /** For each class of a target, the constructor of its proxies. That is faster than looking up their class each time. */
+    private static final ClassValue<Constructor<?>> CONSTRUCTORS = new ClassValue<>() {
         @Override
-        protected Class<?>[] computeValue(Class<?> type) {
-            return ClassUtils.getAllInterfacesForClassAsSet(type).stream()
-                    .flatMap(ConnectionProxies::accessible)
-                    .distinct()
-                    .toArray(Class<?>[]::new);
+        protected Constructor<?> computeValue(Class<?> type) {
+            Object sample = Proxy.newProxyInstance(type.getClassLoader(), interfacesOf(type), (_, _, _) -> null);
+            return sample.getClass().getConstructors()[0];
         }
     };
 
     private ConnectionProxies() {}
 
-    /** Returns the interfaces of a class that a proxy can have. Do not change the array. */
+    /** Returns the interfaces of a class that a proxy can have. */
     static Class<?>[] interfacesOf(Class<?> type) {
-        return INTERFACES.get(type);
+        return ClassUtils.getAllInterfacesForClassAsSet(type).stream()
+                .flatMap(ConnectionProxies::accessible)
+                .distinct()
+                .toArray(Class<?>[]::new);
     }
 
     /** Returns an interface if a proxy can have it, and otherwise those that it extends. */
@@ -50,7 +53,7 @@ final class ConnectionProxies {
      *
      * @param type what the caller expects. It is a class with Druid, whose {@code getConnection} returns its own
      */
-    static Object around(Connection connection, Class<?> type, FencedSource source) {
+    static Object around(Connection connection, Class<?> type, FencedSource source) throws ReflectiveOperationException {
         OfConnection handler = new OfConnection(new ConnectionFence(connection, source));
         if (type.isInterface()) {
             return proxy(connection, type, handler);
@@ -63,10 +66,11 @@ final class ConnectionProxies {
     }
 
     /** A native image has only the proxies that were known at build time. */
-    private static Object proxy(Object target, Class<?> type, InvocationHandler handler) {
-        Class<?>[] interfaces =
-                NativeDetector.inNativeImage() ? new Class<?>[] {type} : INTERFACES.get(target.getClass());
-        return Proxy.newProxyInstance(target.getClass().getClassLoader(), interfaces, handler);
+    private static Object proxy(Object target, Class<?> type, InvocationHandler handler)
+            throws ReflectiveOperationException {
+        return NativeDetector.inNativeImage()
+                ? Proxy.newProxyInstance(target.getClass().getClassLoader(), new Class<?>[] {type}, handler)
+                : CONSTRUCTORS.get(target.getClass()).newInstance(handler);
     }
 
     private static @Nullable Object firstOf(@Nullable Object @Nullable [] arguments) {

@@ -14,6 +14,10 @@ public final class Databases {
 
     /** Returns whether a database runs in this process, and no other one uses it. */
     public static boolean isEmbedded(Connection connection) throws SQLException {
+        Product product = productOf(connection);
+        if (product != null && product != Product.H2) {
+            return false;
+        }
         String url = urlOf(connection);
         if (url.startsWith("jdbc:h2:")) {
             // The URL does not tell: with AUTO_SERVER, a second process that opens the file is a client of the first.

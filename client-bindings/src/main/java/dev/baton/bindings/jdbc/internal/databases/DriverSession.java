@@ -1,5 +1,7 @@
 package dev.baton.bindings.jdbc.internal.databases;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,6 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param catalog the catalog that the driver has last selected, if it keeps track of one
  */
 record DriverSession(Object key, @Nullable Object catalog) {
+    /** The getters of each type by name. They are needed around each statement under a lease. */
+    private static final ClassValue<Map<String, Method>> GETTERS = new ClassValue<>() {
+        @Override
+        protected Map<String, Method> computeValue(Class<?> type) {
+            return new ConcurrentHashMap<>();
+        }
+    };
+
     /**
      * Unwraps a connection to a type of its driver. {@code Connection} would not do: some wrappers return themselves for
      * it, and lead to another physical connection later.
@@ -35,12 +45,19 @@ record DriverSession(Object key, @Nullable Object catalog) {
         }
     }
 
-    private static @Nullable Object follow(@Nullable Object object, Class<?> type, List<String> getters)
+    private static @Nullable Object follow(Object start, Class<?> startType, List<String> getters)
             throws ReflectiveOperationException {
-        if (object == null || getters.isEmpty()) {
-            return object;
+        Object object = start;
+        Class<?> type = startType;
+        for (int i = 0; i < getters.size() && object != null; i++) {
+            Method getter = GETTERS.get(type).get(getters.get(i));
+            if (getter == null) {
+                getter = type.getMethod(getters.get(i));
+                GETTERS.get(type).put(getters.get(i), getter);
+            }
+            object = getter.invoke(object);
+            type = getter.getReturnType();
         }
-        Method getter = type.getMethod(getters.get(0));
-        return follow(getter.invoke(object), getter.getReturnType(), getters.subList(1, getters.size()));
+        return object;
     }
 }

@@ -16,6 +16,7 @@ final class PostgresLocks extends DatabaseLocks {
     private static final Dialect DIALECT = new PostgresDialect();
     private static final Locking EXCLUSIVE = new Locking("pg_try_advisory_xact_lock(?)");
     private static final Locking SHARED = new Locking("pg_try_advisory_xact_lock_shared(?)");
+    private static final String BOTH_OF_ONE_KEY = bothOf(List.of(0L), List.of(0L));
     private static final String GRANTED = " FROM pg_locks l JOIN pg_stat_activity a ON a.pid = l.pid"
             + " WHERE l.locktype = 'advisory' AND l.granted AND l.objsubid = 1";
     private static final String KEY = "(CAST(l.classid AS bigint) << 32) + CAST(l.objid AS bigint)";
@@ -99,13 +100,21 @@ final class PostgresLocks extends DatabaseLocks {
      */
     @Override
     public Reply tryPassAndShare(List<Long> keys, List<Lock> locks) throws SQLException {
-        String sql = PostgresTransactions.SAVEPOINT + "; " + EXCLUSIVE.sql(keys) + "; " + PostgresTransactions.UNDO;
         List<Object> parameters = parametersOf(keys);
-        if (!locks.isEmpty()) {
-            sql += "; " + SHARED.sql(keysOf(locks));
-            parameters.addAll(parametersOf(keysOf(locks)));
+        if (locks.isEmpty()) {
+            return attempt(passOf(keys), parameters);
         }
-        return attempt(sql, parameters);
+        List<Long> shared = keysOf(locks);
+        parameters.addAll(parametersOf(shared));
+        return attempt(shared.size() == 1 && keys.size() == 1 ? BOTH_OF_ONE_KEY : bothOf(keys, shared), parameters);
+    }
+
+    private static String passOf(List<Long> keys) {
+        return PostgresTransactions.SAVEPOINT + "; " + EXCLUSIVE.sql(keys) + "; " + PostgresTransactions.UNDO;
+    }
+
+    private static String bothOf(List<Long> keys, List<Long> shared) {
+        return passOf(keys) + "; " + SHARED.sql(shared);
     }
 
     @Override

@@ -55,10 +55,11 @@ final class Passage {
     }
 
     private static BlockingQueue<Integer> queueOf(int from, int to) {
-        return new ArrayBlockingQueue<>(
-                Math.max(1, to - from),
-                /* fair= */ true,
-                IntStream.range(from, to).boxed().toList());
+        BlockingQueue<Integer> queue = new ArrayBlockingQueue<>(Math.max(1, to - from), /* fair= */ true);
+        for (int slot = from; slot < to; slot++) {
+            queue.add(slot);
+        }
+        return queue;
     }
 
     static Passage of(DistributedLease lease, DatabaseLocks locks) {
