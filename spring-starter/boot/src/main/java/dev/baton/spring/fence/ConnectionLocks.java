@@ -1,6 +1,5 @@
 package dev.baton.spring.fence;
 
-import java.util.LinkedHashSet;
 import dev.baton.bindings.jdbc.internal.databases.Databases;
 import dev.baton.bindings.jdbc.internal.databases.SqlErrors;
 import dev.baton.bindings.jdbc.internal.fence.AdvisoryFence;
@@ -13,6 +12,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

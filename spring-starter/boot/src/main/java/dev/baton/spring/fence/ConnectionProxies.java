@@ -1,7 +1,7 @@
 package dev.baton.spring.fence;
 
-import java.lang.reflect.Constructor;
 import dev.baton.spring.intercept.LeaseScope.Call;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -53,7 +53,8 @@ final class ConnectionProxies {
      *
      * @param type what the caller expects. It is a class with Druid, whose {@code getConnection} returns its own
      */
-    static Object around(Connection connection, Class<?> type, FencedSource source) throws ReflectiveOperationException {
+    static Object around(Connection connection, Class<?> type, FencedSource source)
+            throws ReflectiveOperationException {
         OfConnection handler = new OfConnection(new ConnectionFence(connection, source));
         if (type.isInterface()) {
             return proxy(connection, type, handler);

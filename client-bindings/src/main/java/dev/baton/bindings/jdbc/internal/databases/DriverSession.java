@@ -1,11 +1,11 @@
 package dev.baton.bindings.jdbc.internal.databases;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
