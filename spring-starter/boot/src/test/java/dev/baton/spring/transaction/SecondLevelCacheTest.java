@@ -138,7 +138,7 @@ class SecondLevelCacheTest {
                         new LocalCache(),
                         "jakarta.persistence.sharedCache.mode",
                         "ENABLE_SELECTIVE")));
-        return new Instance(closeAtEnd(Bank.start(server, source, entities)));
+        return new Instance(closeAtEnd(Bank.start(server, source, entities, "baton.fence.enabled=false")));
     }
 
     private static final class Instance {
