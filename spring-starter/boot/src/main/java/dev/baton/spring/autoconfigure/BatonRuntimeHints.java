@@ -37,7 +37,8 @@ final class BatonRuntimeHints implements RuntimeHintsRegistrar {
         TRANSACTION_MANAGERS.forEach(
                 name -> hints.reflection().registerTypeIfPresent(loader, name, MemberCategory.INVOKE_PUBLIC_METHODS));
         // The fence wraps data sources, connections and statements.
-        for (String name : List.of("Connection", "Statement", "PreparedStatement", "CallableStatement")) {
+        for (String name : List.of(
+                "Connection", "Statement", "PreparedStatement", "CallableStatement", "ResultSet", "DatabaseMetaData")) {
             hints.proxies().registerJdkProxy(TypeReference.of("java.sql." + name));
         }
         hints.proxies()

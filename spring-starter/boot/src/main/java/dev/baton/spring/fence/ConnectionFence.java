@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -51,6 +52,9 @@ final class ConnectionFence {
 
     /** Whether the application has the driver's own objects, with which it can write unseen. */
     private boolean exposed;
+
+    /** The last statement, whose rows may still be on their way. */
+    private @Nullable Statement last;
 
     // What the application has set on the connection.
     boolean readOnly;
@@ -132,6 +136,9 @@ final class ConnectionFence {
     }
 
     private @Nullable Object fenceAndRun(SqlText sql, @Nullable Statement statement, Call call) throws Throwable {
+        if (statement != null) {
+            last = statement;
+        }
         List<ThreadLease> leases = source.fences.leases();
         ConnectionLocks acting = leases.isEmpty() && (transaction.owed.isEmpty() || !sql.mayEnd()) ? null : locks();
         if (acting == null) {
@@ -140,7 +147,12 @@ final class ConnectionFence {
         DriverTransaction state = follow(acting);
         if (state != DriverTransaction.IDLE || sql.kind() == Kind.BEGIN) {
             fencing(() -> beforeStatement(acting, sql, leases, state));
-            return run(sql, call);
+            Object result = run(sql, call);
+            if (sql.writes() && sql.needsNoSnapshot() && !sql.mayEnd()) { // the commit may come after the lease
+                leases.removeIf(one -> one.kind() == ThreadLease.Kind.SHEDLOCK);
+                fencing(() -> share(acting, leases));
+            }
+            return result;
         }
         leases.removeIf(one -> one.kind() != ThreadLease.Kind.EXCLUSIVE);
         if (leases.isEmpty()) {
@@ -435,11 +447,16 @@ final class ConnectionFence {
         return call.run();
     }
 
-    /**
-     * Forgets the transaction, and frees its locks. Before {@code close}, this must not roll back: the connection may be a
-     * handle on somebody else's transaction.
-     */
-    void end() {
+    /** This must not roll back: the connection may be a handle on somebody else's transaction. */
+    void beforeClose() {
+        if (last != null && locks != null && locks.isSharing() && !locks.endWithTransaction) {
+            JdbcUtils.closeStatement(last); // an open stream would fail the release
+        }
+        end();
+    }
+
+    /** Forgets the transaction, and frees its locks. */
+    private void end() {
         transaction = new Transaction();
         ConnectionLocks acting = locks;
         if (acting != null && acting.isSharing()) {

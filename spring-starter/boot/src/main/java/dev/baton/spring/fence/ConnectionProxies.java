@@ -8,6 +8,8 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -18,7 +20,7 @@ import org.springframework.core.NativeDetector;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Shows the calls of a connection and its statements to a {@link ConnectionFence}. Result sets are not wrapped. */
+/** Shows the calls of a connection, and of the objects that lead back to it, to a {@link ConnectionFence}. */
 final class ConnectionProxies {
     /** For each class of a target, the constructor of its proxies. That is faster than looking up their class each time. */
     private static final ClassValue<Constructor<?>> CONSTRUCTORS = new ClassValue<>() {
@@ -122,8 +124,12 @@ final class ConnectionProxies {
                     yield null;
                 }
                 case "close" -> {
-                    fence.end();
+                    fence.beforeClose();
                     yield call.run();
+                }
+                case "getMetaData" -> {
+                    Object data = call.run();
+                    yield data == null ? null : proxy(data, DatabaseMetaData.class, new OfMetaData(self, data));
                 }
                 default -> {
                     Object result = call.run();
@@ -166,7 +172,10 @@ final class ConnectionProxies {
                 case "getConnection" -> method.getReturnType().isInstance(connection) ? connection : call.run();
                 case "unwrap" -> fence.expose(call);
                 case "execute", "executeQuery", "executeUpdate", "executeLargeUpdate" ->
-                    fence.execute(first instanceof String sql ? SqlText.of(sql) : prepared, statement, call);
+                    rowsOf(
+                            self,
+                            fence.execute(first instanceof String sql ? SqlText.of(sql) : prepared, statement, call));
+                case "getResultSet", "getGeneratedKeys" -> rowsOf(self, call.run());
                 case "executeBatch", "executeLargeBatch" ->
                     fence.execute(batch == null ? prepared : batch, statement, () -> {
                         batch = null;
@@ -189,6 +198,42 @@ final class ConnectionProxies {
                     yield null;
                 }
                 default -> call.run();
+            };
+        }
+
+        private @Nullable Object rowsOf(Object self, @Nullable Object result) throws ReflectiveOperationException {
+            return result instanceof ResultSet rows
+                    ? proxy(rows, ResultSet.class, new OfRows(fence, self, statement, rows))
+                    : result;
+        }
+    }
+
+    /** Cleanup code often reaches the connection through {@code getStatement}. */
+    private record OfRows(ConnectionFence fence, Object proxy, Statement statement, ResultSet rows)
+            implements InvocationHandler {
+        @Override
+        @SuppressWarnings("ReferenceEquality")
+        public @Nullable Object invoke(Object self, Method method, @Nullable Object @Nullable [] arguments)
+                throws Throwable {
+            return switch (method.getName()) {
+                case "equals" -> self == firstOf(arguments);
+                case "getStatement" -> proxy;
+                case "insertRow", "updateRow", "deleteRow" ->
+                    fence.execute(SqlText.WRITE, statement, () -> call(rows, method, arguments));
+                default -> call(rows, method, arguments);
+            };
+        }
+    }
+
+    private record OfMetaData(Object connection, Object data) implements InvocationHandler {
+        @Override
+        @SuppressWarnings("ReferenceEquality")
+        public @Nullable Object invoke(Object self, Method method, @Nullable Object @Nullable [] arguments)
+                throws Throwable {
+            return switch (method.getName()) {
+                case "equals" -> self == firstOf(arguments);
+                case "getConnection" -> connection;
+                default -> call(data, method, arguments);
             };
         }
     }

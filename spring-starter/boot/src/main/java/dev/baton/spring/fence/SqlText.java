@@ -18,10 +18,29 @@ import java.util.regex.Pattern;
  */
 record SqlText(Kind kind, boolean writes, boolean calls, boolean needsNoSnapshot, boolean mayEnd) {
     static final SqlText QUERY = new SqlText(Kind.OTHER, false, false, false, false);
+    static final SqlText WRITE = new SqlText(Kind.OTHER, true, false, false, false);
     static final SqlText SETTING = new SqlText(Kind.SETTING, false, false, false, false);
 
-    private static final Set<String> WRITES =
-            Set.of("insert", "update", "delete", "merge", "replace", "truncate", "with", "call", "do", "load", "copy");
+    /** The last two are MariaDB's prefix for any statement, and its block. */
+    private static final Set<String> WRITES = Set.of(
+            "insert",
+            "update",
+            "delete",
+            "merge",
+            "replace",
+            "truncate",
+            "call",
+            "do",
+            "load",
+            "copy",
+            "execute",
+            "set statement",
+            "begin not");
+
+    /** WITH is a write only if the text has one of these words anywhere. */
+    private static final Pattern CHANGE =
+            Pattern.compile("\\b(insert|update|delete|merge)\\b", Pattern.CASE_INSENSITIVE);
+
     private static final Pattern TO_SAVEPOINT = Pattern.compile("\\sto\\s", Pattern.CASE_INSENSITIVE);
 
     /** Longer than any word that matters. */
@@ -43,6 +62,7 @@ record SqlText(Kind kind, boolean writes, boolean calls, boolean needsNoSnapshot
         List<String> words = firstWords(sql);
         String first = words.isEmpty() ? "" : words.getFirst();
         boolean hasBlocks = first.equals("do") || first.equals("create");
+        boolean withWrites = words.contains("with") && CHANGE.matcher(sql).find();
         boolean writes = false;
         boolean calls = false;
         boolean needsNoSnapshot = false;
@@ -52,7 +72,7 @@ record SqlText(Kind kind, boolean writes, boolean calls, boolean needsNoSnapshot
                 calls = word.equals("call") || word.equals("do");
                 needsNoSnapshot |= word.equals("lock") || word.equals("set transaction") || begins(word);
             }
-            writes |= WRITES.contains(word) || word.equals("set statement"); // MariaDB's prefix for any statement
+            writes |= WRITES.contains(word) || (withWrites && word.equals("with"));
             mayEnd |= word.equals("commit") || rollsBack(word) || (word.equals("end") && !hasBlocks);
         }
         if (mayEnd && words.size() == 1) {
@@ -125,15 +145,18 @@ record SqlText(Kind kind, boolean writes, boolean calls, boolean needsNoSnapshot
     /** Includes the second word where it changes the meaning. */
     private static String phraseAt(String sql, int start) {
         String word = wordAt(sql, start);
-        if (!word.equals("set") && !word.equals("start")) {
+        if (!word.equals("set") && !word.equals("start") && !word.equals("begin")) {
             return word;
         }
         int next = start + word.length();
         while (next < sql.length() && Character.isWhitespace(sql.charAt(next))) {
             next++;
         }
-        String second = wordAt(sql, next);
-        return second.equals("transaction") || second.equals("statement") ? word + " " + second : word;
+        String phrase = word + " " + wordAt(sql, next);
+        return switch (phrase) {
+            case "set transaction", "set statement", "start transaction", "begin not" -> phrase;
+            default -> word;
+        };
     }
 
     private static String wordAt(String sql, int start) {

@@ -1,6 +1,7 @@
 package dev.baton.spring.fence;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -24,7 +25,9 @@ import dev.baton.spring.shedlock.BatonLockProvider;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -83,6 +86,10 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Checks the fence of an application that sets no property. {@code AdvisoryFenceSuite} checks its single steps. */
 @Tag("extended")
 abstract class DefaultFenceSuite extends FenceSuite {
+    /** Counts as a write, and returns rows. */
+    private static final String STREAMED_WRITE =
+            "with o as (select 1 n union select 2 union select 3) select n from o where 'update' <> ''";
+
     @Override
     String kind() {
         return null;
@@ -685,8 +692,7 @@ abstract class DefaultFenceSuite extends FenceSuite {
                 sql.execute("rollback");
 
                 sql.setFetchSize(url.startsWith("jdbc:mysql") ? Integer.MIN_VALUE : 1);
-                assertThat(sql.queryForList("with o as (select n from orders) select n from o", Integer.class))
-                        .containsExactlyInAnyOrder(1, 2, 3);
+                assertThat(sql.queryForList(STREAMED_WRITE, Integer.class)).containsExactlyInAnyOrder(1, 2, 3);
                 assertThat(locksHeld()).isZero();
             });
             assertThat(connection.getAutoCommit()).isTrue();
@@ -806,5 +812,56 @@ abstract class DefaultFenceSuite extends FenceSuite {
                 });
         assertThat(rejected).hasValue(1);
         assertThat(output.getAll()).containsOnlyOnce("the data source warehouse is not fenced");
+    }
+
+    @Test
+    void aResultSetLeadsBackToTheFencedConnection() throws SQLException {
+        Connection connection = first.source().getConnection();
+        Statement statement = connection.createStatement(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_UPDATABLE);
+        ResultSet rows = statement.executeQuery("select name, quantity from stock");
+        assertThat(rows.getStatement()).isSameAs(statement);
+        assertThat(connection.getMetaData().getConnection()).isSameAs(connection);
+        rows.next();
+        rows.updateInt("quantity", 1);
+        first.stock().locked(() -> {
+            ((LockHandle) CurrentLease.get()).release();
+            assertThatThrownBy(rows::updateRow).isInstanceOf(LockLostException.class);
+        });
+        first.stock().locked(() -> assertThatNoException().isThrownBy(rows::updateRow));
+        rows.getStatement().getConnection().close();
+        assertThat(quantity()).isOne();
+    }
+
+    @Test
+    void aConnectionThatIsClosedWithAnOpenStreamStaysUsable() {
+        withJpa(() -> newPool(1), Map.of()).run(context -> {
+            DataSource single = context.getBean(DataSource.class);
+            context.getBean(LockTemplate.class).callChecked("work", () -> {
+                try (Connection connection = single.getConnection()) {
+                    Statement statement = connection.createStatement();
+                    statement.setFetchSize(url.startsWith("jdbc:mysql") ? Integer.MIN_VALUE : 1);
+                    return statement.executeQuery(STREAMED_WRITE).next();
+                }
+            });
+            assertThat(new JdbcTemplate(single).queryForObject("select 1", Integer.class))
+                    .isOne();
+            assertThat(locksHeld()).isZero();
+        });
+    }
+
+    /** Without an annotation, the fence has not read the clock at startup, and so asks the ensemble. */
+    @Test
+    void aThreadThatHasRestoredItsInterruptFlagCanWrite() {
+        withJpa(() -> newPool(1), Map.of()).run(context -> {
+            try (Connection connection = context.getBean(DataSource.class).getConnection()) {
+                context.getBean(LockTemplate.class).run("work", () -> {
+                    Thread.currentThread().interrupt();
+                    new JdbcTemplate(new SingleConnectionDataSource(connection, true))
+                            .update("update stock set quantity = 1");
+                    assertThat(Thread.interrupted()).isTrue();
+                });
+            }
+        });
+        assertThat(quantity()).isOne();
     }
 }

@@ -189,4 +189,15 @@ class PostgresDefaultFenceTest extends DefaultFenceSuite {
             }
         });
     }
+
+    @Test
+    void aTextThatLocksATableAndWritesCanCommitAfterTheCall() throws SQLException {
+        try (Connection connection = first.source().getConnection()) {
+            connection.setAutoCommit(false);
+            JdbcTemplate sql = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+            first.stock().locked(() -> sql.execute("lock table stock; update stock set quantity = 1"));
+            connection.commit();
+        }
+        assertThat(quantity()).isOne();
+    }
 }

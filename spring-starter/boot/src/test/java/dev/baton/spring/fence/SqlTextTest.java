@@ -30,7 +30,9 @@ class SqlTextTest {
                 "select 1; -- a\ninsert into t",
                 "insert into t values ('a; do it; call me')",
                 "set statement max_statement_time = 1 for update t set n = 1",
-                "copy t from '/file'"
+                "copy t from '/file'",
+                "execute prepared",
+                "begin not atomic insert into t values (1); end"
             })
     void aWriteIsFoundBehindCommentsAndOtherStatements(String sql) {
         assertThat(SqlText.of(sql).writes()).isTrue();
@@ -53,6 +55,7 @@ class SqlTextTest {
                 "/* update */ select /* a */ replace(a, 'b', 'c')",
                 "/* a; update */ select 1",
                 "(select 1);",
+                "with recent as (select updated_at from t) select * from recent",
                 "select 1; update_count",
                 "create index concurrently on t (n)"
             })

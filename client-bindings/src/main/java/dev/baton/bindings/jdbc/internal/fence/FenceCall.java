@@ -255,7 +255,15 @@ final class FenceCall implements AdvisoryFence.Share {
         for (DistributedLease lease : leases) {
             lease.requireHeld();
             if (!clock.vouchesFor(reading, lease.remainingLease(), sessionTimeout)) {
-                Holders.requireConfirmed(lease);
+                // A thread that has restored its interrupt flag may still write, as it can while the clock is trusted.
+                boolean interrupted = Thread.interrupted();
+                try {
+                    Holders.requireConfirmed(lease);
+                } finally {
+                    if (interrupted) {
+                        Thread.currentThread().interrupt();
+                    }
+                }
             }
         }
     }
