@@ -1,5 +1,7 @@
 package dev.baton.spring.aot;
 
+import javax.sql.DataSource;
+import org.springframework.jdbc.core.JdbcTemplate;
 import dev.baton.spring.actuator.BatonEndpoint;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.ClusterScheduled;
@@ -58,14 +60,20 @@ public class AotApplication {
         return new Jobs();
     }
 
+    private static boolean isGeneratedProxy(Object bean) {
+        String file = "/" + bean.getClass().getName().replace('.', '/') + ".class";
+        return file.contains("CGLIB") && AotApplication.class.getResource(file) != null;
+    }
+
     public static void main(String[] arguments) throws Exception {
         try (ConfigurableApplicationContext context = SpringApplication.run(AotApplication.class, arguments)) {
             System.out.println("generated code: " + AotDetector.useGeneratedArtifacts());
             System.out.println("imported: " + context.getEnvironment().getProperty("shop.banner"));
             Orders orders = context.getBean(Orders.class);
-            String proxy = "/" + orders.getClass().getName().replace('.', '/') + ".class";
-            System.out.println(
-                    "generated proxy: " + (proxy.contains("CGLIB") && Orders.class.getResource(proxy) != null));
+            System.out.println("generated proxy: " + isGeneratedProxy(orders));
+            DataSource pool = context.getBean(DataSource.class);
+            System.out.println("generated pool: " + isGeneratedProxy(pool));
+            System.out.println("queried: " + new JdbcTemplate(pool).queryForObject("select 7", Integer.class));
             System.out.println("locked: " + (orders.ship(17) > 0));
             Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> {
                 orders.sendInvoices();

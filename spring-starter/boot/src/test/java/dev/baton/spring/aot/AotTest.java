@@ -174,6 +174,8 @@ class AotTest {
                 .contains("generated code: true", "imported: open", "locked: true", "led: true", "ran: true")
                 .contains(
                         "generated proxy: true",
+                        "generated pool: true",
+                        "queried: 7",
                         "path=/scopes/shop/jobs/weekly",
                         "instances: BatonInstanceListSupplier");
     }

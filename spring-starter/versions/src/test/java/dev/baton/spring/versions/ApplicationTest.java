@@ -1,5 +1,10 @@
 package dev.baton.spring.versions;
 
+import com.zaxxer.hikari.HikariDataSource;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.springframework.aop.support.AopUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.client.BatonClient;
@@ -87,6 +92,18 @@ class ApplicationTest {
             assertThat(context.getBean(BatonEndpoint.class).state()).containsKeys("clients", "locks");
             assertThat(healthOf(context.getBean("batonHealthContributor"))).startsWith("UP");
             assertThat(context.containsBean("batonLockRegistry")).isTrue();
+            assertThatMetricsSeeThePool(context);
+        }
+    }
+
+    /** The fence wraps the pool, and each version of Spring Boot has its own way to find it. */
+    private static void assertThatMetricsSeeThePool(ConfigurableApplicationContext context) throws SQLException {
+        HikariDataSource pool = context.getBean(HikariDataSource.class);
+        assertThat(AopUtils.isCglibProxy(pool)).isTrue();
+        MeterRegistry meters = context.getBean(MeterRegistry.class);
+        try (Connection _ = pool.getConnection()) {
+            assertThat(meters.get("jdbc.connections.active").gauge().value()).isOne();
+            assertThat(meters.get("hikaricp.connections.acquire").timer().count()).isPositive();
         }
     }
 
