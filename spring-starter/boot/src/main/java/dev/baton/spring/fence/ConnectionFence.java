@@ -6,6 +6,7 @@ import dev.baton.bindings.jdbc.internal.databases.SqlAction;
 import dev.baton.bindings.jdbc.internal.fence.Progress;
 import dev.baton.spring.fence.SqlText.Kind;
 import dev.baton.spring.intercept.LeaseScope.Call;
+import dev.baton.spring.transaction.Transactions;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -44,7 +45,10 @@ final class ConnectionFence {
     /** Whether the connection has been asked for its database. A lazy one must not be before its first statement. */
     private boolean asked;
 
-    /** Null until then, and if there is nothing to do: the database is embedded, or an inner fence acts. */
+    /**
+     * Null until then, and if there is nothing to do: the database is embedded, an inner fence acts, or a test method
+     * runs in a transaction, which outlasts its locks.
+     */
     private @Nullable ConnectionLocks locks;
 
     private @Nullable ConnectionFence inner;
@@ -154,7 +158,9 @@ final class ConnectionFence {
             }
             return result;
         }
-        leases.removeIf(one -> one.kind() != ThreadLease.Kind.EXCLUSIVE);
+        // Other work passes before a read, on which its next transaction may rely. It may also read after its end.
+        leases.removeIf(one -> one.kind() != ThreadLease.Kind.EXCLUSIVE
+                && (sql.writes() || !one.lease().isHeld()));
         if (leases.isEmpty()) {
             return run(sql, call);
         }
@@ -195,7 +201,7 @@ final class ConnectionFence {
                 if (inner != null && inner.source.manager == null) {
                     inner.source.manager = source.manager;
                 }
-                locks = inner != null || Databases.isEmbedded(connection)
+                locks = inner != null || Transactions.isInTransactionalTest() || Databases.isEmbedded(connection)
                         ? null
                         : new ConnectionLocks(connection, source);
             });

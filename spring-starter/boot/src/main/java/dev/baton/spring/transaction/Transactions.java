@@ -47,7 +47,7 @@ public final class Transactions {
     }
 
     /** Returns whether this thread runs a test method for which Spring has begun a transaction. */
-    static boolean isInTransactionalTest() {
+    public static boolean isInTransactionalTest() {
         return HAS_TRANSACTIONS && HAS_TESTS && TestTransaction.isActive();
     }
 }

@@ -1,7 +1,5 @@
 package dev.baton.spring.aot;
 
-import javax.sql.DataSource;
-import org.springframework.jdbc.core.JdbcTemplate;
 import dev.baton.spring.actuator.BatonEndpoint;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.ClusterScheduled;
@@ -10,6 +8,7 @@ import dev.baton.spring.annotation.LeaderOnly;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
 import org.awaitility.Awaitility;
 import org.springframework.aot.AotDetector;
 import org.springframework.boot.SpringApplication;
@@ -19,6 +18,7 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /** An application that uses all auto-configurations and annotations, and prints which of them worked. */
 @Configuration(proxyBeanMethods = false)

@@ -14,6 +14,7 @@ import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -63,6 +64,7 @@ class DataSourceProxiesTest {
                     assertThat(ManagementFactory.getPlatformMBeanServer()
                                     .isRegistered(new ObjectName("com.zaxxer.hikari:type=Pool (proxied)")))
                             .isTrue();
+                    assertThat(AopProxyUtils.getSingletonTarget(pool)).hasFieldOrPropertyWithValue("sealed", true);
 
                     pool.evictConnection(pool.getConnection());
                     assertThat(pool.getHikariPoolMXBean().getActiveConnections())

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.baton.client.DataCodec;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
+import dev.baton.recipes.queue.WorkItem;
+import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.spring.annotation.TestLease;
 import dev.baton.spring.embedded.BatonEmbeddedAutoConfiguration;
@@ -48,6 +51,7 @@ import org.hibernate.engine.jdbc.connections.spi.AbstractDataSourceBasedMultiTen
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -76,8 +80,12 @@ import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
+import org.springframework.test.context.TestContext;
+import org.springframework.test.context.TestContextManager;
+import org.springframework.test.context.transaction.TransactionalTestExecutionListener;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -657,7 +665,7 @@ abstract class DefaultFenceSuite extends FenceSuite {
     }
 
     @Test
-    void aJobSendsNothingMoreInAutoCommitMode() {
+    void aJobSendsNothingMoreForAWriteInAutoCommitMode() {
         AtomicInteger points = new AtomicInteger();
         withJpa(() -> source, Map.of(), Job.class)
                 .run(context -> Job.run(context, () -> {
@@ -671,6 +679,51 @@ abstract class DefaultFenceSuite extends FenceSuite {
                     }
                 }));
         assertThat(points).hasValue(2);
+    }
+
+    @Test
+    void aListenerReadsOnlyAfterTheFormerConsumerButAlsoAfterItsAck() throws Exception {
+        Instance polite = start(kind(), List.of(), "baton.fence.timeout=1s", "baton.fence.end-sessions=false");
+        WorkQueue<String> queue = closeAtEnd(WorkQueue.on(first.client(), "/redelivered", DataCodec.utf8()));
+        queue.put("tea");
+        WorkItem<String> former = queue.take(Duration.ofSeconds(60));
+        assertThatThrownBy(() -> under(former, first.transactions("jdbc"), status -> {
+                    quantity();
+                    former.release();
+                    return inAnotherThread(() -> {
+                        WorkItem<String> item = queue.take(Duration.ofSeconds(60));
+                        LeaseScope.swap(new LeaseScope(item, null, null));
+                        assertThatThrownBy(() -> polite.sql().execute("select 1"))
+                                .isInstanceOf(QueryTimeoutException.class);
+                        item.ack();
+                        assertThatNoException().isThrownBy(() -> polite.sql().execute("select 1"));
+                        return null;
+                    });
+                }))
+                .isInstanceOf(LockLostException.class);
+    }
+
+    /** Such a test keeps its transaction open after each locked call, and has often read its fixture before. */
+    @Test
+    @Transactional
+    void theTransactionOfATestMethodHoldsNobodyUp(TestInfo info) throws Exception {
+        TestContext test = new TestContextManager(getClass()).getTestContext();
+        test.updateState(this, info.getTestMethod().orElseThrow(), null);
+        var spring = new TransactionalTestExecutionListener() {
+            @Override
+            protected PlatformTransactionManager getTransactionManager(TestContext context, String qualifier) {
+                return first.transactions("jdbc").getTransactionManager();
+            }
+        };
+        spring.beforeTestMethod(test);
+        try {
+            first.stock().sellWithJdbc(() -> {});
+            assertThat(quantity()).isEqualTo(INITIAL_STOCK - 1);
+            assertThat(inAnotherThread(this::locksHeld)).isZero();
+        } finally {
+            spring.afterTestMethod(test);
+        }
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK);
     }
 
     @Test

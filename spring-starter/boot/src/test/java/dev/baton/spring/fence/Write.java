@@ -31,7 +31,9 @@ enum Write implements FenceSuite.Custom {
     AFTER_SAVEPOINT,
     REGISTRY,
     REGISTRY_AUTO_COMMIT,
-    SHEDLOCK;
+    SHEDLOCK,
+    /** Reads in auto-commit mode and writes in a transaction, as a derived query and {@code save} do. */
+    SHEDLOCK_QUERY_THEN_SAVE;
 
     @Override
     public void sell(Instance instance, Runnable afterRead) {
@@ -63,6 +65,13 @@ enum Write implements FenceSuite.Custom {
                     }
                     return null;
                 });
+            case SHEDLOCK_QUERY_THEN_SAVE ->
+                () -> {
+                    int quantity = pooled.queryForObject("select quantity from stock", Integer.class);
+                    afterRead.run();
+                    instance.transactions("jdbc")
+                            .execute(status -> pooled.update("update stock set quantity = ?", quantity - 1));
+                };
             default ->
                 () -> instance.transactions("jdbc").executeWithoutResult(status -> {
                     if (this == AFTER_MANUAL_COMMIT) {
@@ -81,7 +90,7 @@ enum Write implements FenceSuite.Custom {
         };
         switch (this) {
             case REGISTRY, REGISTRY_AUTO_COMMIT -> underRegistryLock(instance, work);
-            case SHEDLOCK -> underShedLock(instance, work);
+            case SHEDLOCK, SHEDLOCK_QUERY_THEN_SAVE -> underShedLock(instance, work);
             default -> underLock(instance, work);
         }
     }

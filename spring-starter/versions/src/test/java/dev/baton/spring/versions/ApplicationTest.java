@@ -1,12 +1,8 @@
 package dev.baton.spring.versions;
 
-import com.zaxxer.hikari.HikariDataSource;
-import io.micrometer.core.instrument.MeterRegistry;
-import java.sql.Connection;
-import java.sql.SQLException;
-import org.springframework.aop.support.AopUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.FencedLease;
 import dev.baton.spring.TestServer;
@@ -14,14 +10,18 @@ import dev.baton.spring.actuator.BatonEndpoint;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.spring.annotation.LeaderOnly;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.actuate.endpoint.OperationType;
@@ -103,7 +103,8 @@ class ApplicationTest {
         MeterRegistry meters = context.getBean(MeterRegistry.class);
         try (Connection _ = pool.getConnection()) {
             assertThat(meters.get("jdbc.connections.active").gauge().value()).isOne();
-            assertThat(meters.get("hikaricp.connections.acquire").timer().count()).isPositive();
+            assertThat(meters.get("hikaricp.connections.acquire").timer().count())
+                    .isPositive();
         }
     }
 
