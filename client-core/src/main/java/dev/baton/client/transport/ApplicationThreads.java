@@ -49,6 +49,13 @@ public final class ApplicationThreads {
         return thread;
     }
 
+    /** Like {@link #newThread}, for a virtual thread. */
+    public Thread newVirtualThread(String name, Runnable task) {
+        Thread thread = Thread.ofVirtual().name(name).inheritInheritableThreadLocals(false).unstarted(clearingLoader(task));
+        thread.setContextClassLoader(loader.get());
+        return thread;
+    }
+
     /**
      * Wraps a thread's task so that it clears the context class loader on exit, because a closed client or recipe may
      * still reference the terminated thread.

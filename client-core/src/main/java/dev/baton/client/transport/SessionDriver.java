@@ -264,6 +264,14 @@ public final class SessionDriver {
         }
     }
 
+    /** Like {@link #execute} for a caller on the loop, but the task also follows the rest of this turn's inputs. */
+    public void afterTurn(Runnable task) {
+        submitted.add(task);
+        if (!draining) {
+            scheduleDrain();
+        }
+    }
+
     /** Returns whether the caller is a task of {@link #execute}, or a callback that this client runs on its event loop. */
     public boolean isOnLoop() {
         return tasks.isCurrent();

@@ -75,7 +75,9 @@ public final class WorkQueueConsumer implements AutoCloseable {
         ItemFeed<T> items = source.newFeed(concurrency);
         this.feed = items;
         for (int i = 1; i <= concurrency; i++) {
-            threads.add(context.newThread("baton-consumer-" + path + "-" + i, () -> run(items.new Handler(), handler)));
+            String name = "baton-consumer-" + path + "-" + i;
+            Runnable task = () -> run(items.new Handler(), handler);
+            threads.add(options.virtualThreads() ? context.newVirtualThread(name, task) : context.newThread(name, task));
         }
     }
 

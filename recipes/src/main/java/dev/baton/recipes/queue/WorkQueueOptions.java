@@ -36,6 +36,7 @@ public final class WorkQueueOptions<T> {
         private int maxAttempts = 15;
         private RetryBackoff backoff = new RetryBackoff(Duration.ofSeconds(1), Duration.ofHours(1));
         private int maxDeadLetters = 1_000;
+        private boolean virtualThreads;
         private Supplier<? extends @Nullable String> traceContext = () -> "";
         private LongSupplier clockMillis = () -> System.currentTimeMillis();
 
@@ -55,6 +56,7 @@ public final class WorkQueueOptions<T> {
         copy.maxAttempts = values.maxAttempts;
         copy.backoff = values.backoff;
         copy.maxDeadLetters = values.maxDeadLetters;
+        copy.virtualThreads = values.virtualThreads;
         copy.traceContext = values.traceContext;
         copy.clockMillis = values.clockMillis;
         change.accept(copy);
@@ -124,6 +126,14 @@ public final class WorkQueueOptions<T> {
     }
 
     /**
+     * Sets whether consumers run their handlers on virtual threads, which suits thousands of handlers that wait. The
+     * default is false. If a shutdown interrupts a virtual thread during socket I/O, the JDK closes that socket.
+     */
+    public WorkQueueOptions<T> withVirtualThreads(boolean enabled) {
+        return with(v -> v.virtualThreads = enabled);
+    }
+
+    /**
      * Sets the source of the trace context for new items; see {@link WorkItem#traceContext()}. The context is stored
      * after the item's data, where Curator consumers ignore it.
      *
@@ -142,6 +152,10 @@ public final class WorkQueueOptions<T> {
     /** Returns the backoff after the given number of failures, starting at 1. */
     Duration backoff(int failures) {
         return values.backoff.after(failures);
+    }
+
+    boolean virtualThreads() {
+        return values.virtualThreads;
     }
 
     int maxDeadLetters() {
@@ -191,6 +205,6 @@ public final class WorkQueueOptions<T> {
         return "WorkQueueOptions[" + values.order + ", claimPath=" + values.claimPath + ", maxItems="
                 + values.maxItems + ", maxAttempts=" + values.maxAttempts + ", backoff="
                 + values.backoff
-                + ", maxDeadLetters=" + values.maxDeadLetters + "]";
+                + ", maxDeadLetters=" + values.maxDeadLetters + ", virtualThreads=" + values.virtualThreads + "]";
     }
 }

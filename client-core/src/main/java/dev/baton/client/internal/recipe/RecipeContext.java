@@ -200,6 +200,11 @@ public final class RecipeContext {
         loop.execute(task);
     }
 
+    /** Runs a task after the replies, events and tasks that have already arrived. Must be called on the event loop. */
+    public void afterTurn(Runnable task) {
+        access().driver().afterTurn(task);
+    }
+
     /** Runs a task immediately if called on the event loop; otherwise submits it with {@link #execute}. */
     public void runOnLoop(Runnable task) {
         if (onLoop.getAsBoolean()) {
@@ -631,6 +636,11 @@ public final class RecipeContext {
      */
     public Thread newThread(String name, Runnable task) {
         return BackgroundThreads.newThread(application, name, task);
+    }
+
+    /** Like {@link #newThread}, for a virtual thread. */
+    public Thread newVirtualThread(String name, Runnable task) {
+        return application.newVirtualThread(name, task);
     }
 
     /** Returns the context class loader of the client's creator, for user code that runs on other threads. */
