@@ -26,6 +26,11 @@ public final class SafeLogger {
         return new SafeLogger(LoggerFactory.getLogger(owner));
     }
 
+    /** Returns the logger of a public class that the caller must not depend on. */
+    public static SafeLogger of(String className) {
+        return new SafeLogger(LoggerFactory.getLogger(className));
+    }
+
     public void trace(String format, @Nullable Object... arguments) {
         log(Level.TRACE, format, arguments);
     }

@@ -1,4 +1,10 @@
 package dev.baton.recipes.queue;
+import dev.baton.recipes.internal.queue.layout.Attempts;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
+import dev.baton.recipes.internal.queue.layout.ItemCodec;
+import dev.baton.recipes.internal.queue.layout.Failure;
+import dev.baton.recipes.internal.queue.delivery.ItemClaim;
+import dev.baton.recipes.internal.queue.layout.ItemNote;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
@@ -304,7 +310,7 @@ final class DeadLetterStore<T> {
                         synced,
                         (names, done) -> parse(names).stream()
                                 .filter(name -> id == null || name.item().equals(id))
-                                .sorted(Comparator.comparingLong(Name::token))
+                                .sorted(Comparator.comparingLong(Name::token).thenComparing(Name::item))
                                 .map(name -> new Moved(view, name)));
         CompletableFuture<Stream<Letter<T>>> parked = (id == null ? layout.listNotes() : layout.listNotesOf(id))
                 .thenCombine(

@@ -1,4 +1,6 @@
 package dev.baton.recipes.queue;
+import dev.baton.recipes.internal.queue.layout.ItemCodec;
+import dev.baton.recipes.internal.queue.layout.QueueListing;
 
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.Durations;

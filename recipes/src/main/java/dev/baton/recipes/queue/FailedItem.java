@@ -1,4 +1,6 @@
 package dev.baton.recipes.queue;
+import dev.baton.recipes.internal.queue.layout.Failure;
+import dev.baton.recipes.internal.queue.layout.ItemCodec;
 
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.ErrorContext;

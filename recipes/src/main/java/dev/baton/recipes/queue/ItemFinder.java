@@ -1,4 +1,5 @@
 package dev.baton.recipes.queue;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;

@@ -1,4 +1,5 @@
 package dev.baton.recipes.queue;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
 
 import dev.baton.client.internal.Arguments;
 import java.time.Instant;
@@ -16,8 +17,7 @@ import java.util.function.ToLongFunction;
  * @param <T> the type of the items
  */
 public final class QueueOrder<T> {
-    private static final char SEPARATOR = '|';
-    private static final int HEX = 16;
+    private static final char SEPARATOR = QueueLayout.DUE_SEPARATOR;
 
     private enum Kind {
         ARRIVAL,
@@ -104,7 +104,7 @@ public final class QueueOrder<T> {
     /** Returns the order of item names. Unless it is by due time, a delay does not affect an item's place. */
     Comparator<String> comparator() {
         Comparator<String> byRank = hasDueTimes()
-                ? Comparator.comparingLong(QueueOrder::dueMillis)
+                ? Comparator.comparingLong(QueueLayout::dueMillis)
                 : Comparator.comparing(QueueOrder::withoutDueTime);
         return byRank.thenComparing(Comparator.naturalOrder());
     }
@@ -112,21 +112,6 @@ public final class QueueOrder<T> {
     private static String withoutDueTime(String name) {
         int from = name.indexOf(SEPARATOR);
         return from < 0 ? name : name.substring(0, from) + name.substring(name.lastIndexOf(SEPARATOR) + 1);
-    }
-
-    /** Returns the due time in an item's name, in milliseconds since the epoch, or 0 if there is none. */
-    static long dueMillis(String name) {
-        int from = name.indexOf(SEPARATOR);
-        int to = name.indexOf(SEPARATOR, from + 1);
-        if (from < 0 || to < 0) {
-            return 0;
-        }
-        try {
-            // A time before 1970 is written in two's complement.
-            return Long.parseUnsignedLong(name.substring(from + 1, to), HEX);
-        } catch (NumberFormatException e) {
-            return 0;
-        }
     }
 
     @Override

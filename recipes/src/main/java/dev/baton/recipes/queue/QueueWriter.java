@@ -1,4 +1,6 @@
 package dev.baton.recipes.queue;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
+import dev.baton.recipes.internal.queue.layout.QueueCollisions;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;

@@ -1,4 +1,10 @@
 package dev.baton.recipes.queue;
+import dev.baton.recipes.internal.queue.layout.Attempts;
+import dev.baton.recipes.internal.queue.layout.QueueClock;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
+import dev.baton.recipes.internal.queue.layout.Failure;
+import dev.baton.recipes.internal.queue.layout.ItemNote;
+import dev.baton.recipes.internal.queue.layout.QueueListing;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;

@@ -1,4 +1,5 @@
 package dev.baton.recipes.queue;
+import dev.baton.recipes.internal.queue.layout.Failure;
 
 import java.time.Instant;
 import java.util.Optional;

@@ -1,4 +1,11 @@
 package dev.baton.recipes.queue;
+import dev.baton.recipes.internal.queue.delivery.QueueWatch;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
+import dev.baton.recipes.internal.queue.layout.ItemCodec;
+import dev.baton.recipes.internal.queue.layout.QueueCollisions;
+import dev.baton.recipes.internal.queue.delivery.WaitingCalls;
+import dev.baton.recipes.internal.queue.delivery.ClaimOutcome;
+import dev.baton.recipes.internal.queue.delivery.QueueIndex;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
@@ -18,9 +25,9 @@ import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
 import dev.baton.recipes.node.MalformedValueException;
-import dev.baton.recipes.queue.ClaimOutcome.Failed;
-import dev.baton.recipes.queue.ClaimOutcome.Lost;
-import dev.baton.recipes.queue.ClaimOutcome.Taken;
+import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Failed;
+import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Lost;
+import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Taken;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,8 +79,8 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the items
  */
 public final class SimpleQueue<T> implements AutoCloseable {
-    static final String PREFIX = "qn-";
     static final int ITEMS_MAX_DEFAULT = 10_000;
+    private static final String PREFIX = QueueLayout.SIMPLE_PREFIX;
     private static final int READ_AHEAD = 16;
     private static final String RESTORED = "-restored-";
     private static final Duration RESTORE_TIMEOUT = Duration.ofMinutes(5);
@@ -100,7 +107,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
         this.path = path;
         this.codec = codec;
         this.calls = new WaitingCalls<>(context, path, this::choose);
-        this.watch = new QueueWatch(context, path, List.of(path), new Items(), this::choose, calls::failAll);
+        this.watch = new QueueWatch(context, path, List.of(path), new Items(), () -> context.execute(this::choose), calls::failAll);
         this.collisions = new QueueCollisions(this.client, path, List.of());
         this.writer = new QueueWriter(this.client, path, collisions, maxItems, 0, PREFIX.length(), 0);
     }
@@ -314,7 +321,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
             index.restoreDeferredIfNoneFree();
             String name = index.firstFree();
             if (name == null) {
-                calls.expire();
+                calls.expire(0);
                 return;
             }
             index.setReserved(name, true);
@@ -396,7 +403,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
 
         /** If the call is removing an item, it first waits for the outcome, because the item would otherwise be lost. */
         @Override
-        void stop(@Nullable Throwable error) {
+        public void stop(@Nullable Throwable error) {
             late = true;
             lateError = error;
             if (!deleting) {

@@ -1,4 +1,11 @@
 package dev.baton.recipes.queue;
+import dev.baton.recipes.internal.queue.delivery.ItemClaim;
+import dev.baton.client.CreateOptions;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
+import dev.baton.data.CreateMode;
+import dev.baton.recipes.internal.queue.layout.ItemCodec;
+import dev.baton.recipes.internal.queue.delivery.DeliveryDriver;
+import dev.baton.recipes.internal.queue.layout.Failure;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
@@ -37,7 +44,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     private final RecipeContext context;
     private final BatonClient client;
     private final String path;
-    private final ItemDispatcher<T>.Delivery delivery;
+    private final DeliveryDriver<?> delivery;
     private final ItemClaim claim;
     private final SessionLease lease;
     private final ItemCodec.Content content;
@@ -61,9 +68,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     WorkItem(
             RecipeContext context,
-            ItemDispatcher<T>.Delivery delivery,
+            DeliveryDriver<?> delivery,
             ItemClaim claim,
-            ItemCodec.Content content,
             DataCodec<T> codec,
             QueueOrder<?> order,
             QueueWriter writer) {
@@ -73,15 +79,10 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         this.delivery = delivery;
         this.claim = claim;
         this.lease = new SessionLease(context, claim.session());
-        this.content = content;
+        this.content = claim.content();
         this.codec = codec;
         this.order = order;
         this.writer = writer;
-    }
-
-    /** Returns the session that owns the claim. */
-    long session() {
-        return claim.session();
     }
 
     /**
@@ -132,7 +133,10 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         return Optional.of(content.traceContext()).filter(text -> !text.isEmpty());
     }
 
-    /** Returns the fencing token: the zxid of the claim. Each later holder of the item has a larger token. */
+    /**
+     * Returns the fencing token: the zxid of the claim. Each later holder of the item has a larger token. Items that were
+     * claimed together share a token, so it is not an id.
+     */
     @Override
     public long fencingToken() {
         return claim.token();
@@ -165,11 +169,6 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         if (stopped) {
             throw Failures.withStackTrace(lost("the handler was interrupted by a shutdown"));
         }
-    }
-
-    /** Returns whether enough of the lease remains to start a handler. */
-    boolean hasLeaseForHandler() {
-        return lease.isSufficient();
     }
 
     @Override
@@ -249,7 +248,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         TransactionalHandler running = handler;
         BooleanSupplier commit = running == null || hasEnded() ? null : running.pendingCommit(this);
         if (commit == null) {
-            return settle(() -> delivery.ack(false).thenRun(() -> acknowledged = true));
+            return settle(() -> delivery.acknowledge(claim).thenRun(() -> acknowledged = true));
         }
         // The future cannot wait for the commit, because the transaction may be waiting for the future.
         deferredAck = commit;
@@ -275,9 +274,13 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         return committed;
     }
 
-    /** Acknowledges the item for a handler that has returned. See {@link ItemDispatcher.Delivery#ack}. */
-    CompletableFuture<Void> ackAndGoOn() {
-        return settle(() -> delivery.ack(/* takesNext= */ true));
+    /**
+     * Begins to acknowledge the item for a handler that has returned.
+     *
+     * @return the rest, which must run on the event loop
+     */
+    Supplier<CompletableFuture<Void>> beginAck() {
+        return end() ? () -> delivery.acknowledge(claim) : () -> CompletableFuture.completedFuture(null);
     }
 
     /**
@@ -301,7 +304,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     /** See {@link DeadLetterStore#add}. */
     CompletableFuture<Void> failAsync(Throwable error, boolean reported) {
         Failure failure = Failure.of(Objects.requireNonNull(error, "error"));
-        return settle(() -> delivery.fail(failure, reported));
+        return settle(() -> delivery.fail(claim, failure, reported));
     }
 
     /**
@@ -328,12 +331,14 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         QueueWriter.Entry next = new QueueWriter.Entry(
                 QueueLayout.PREFIX + QueueOrder.nameOfDueTime(notBefore.toEpochMilli()),
                 ItemCodec.encode(codec.encode(newValue), content.trailer()));
-        return writer.isReadable(next) ? settle(() -> delivery.postpone(next)) : writer.tooLarge(next);
+        Transaction successor = client.transaction()
+                .create(ZnodePath.child(ZnodePath.parent(path), next.prefix()), next.data(), CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL));
+        return writer.isReadable(next) ? settle(() -> delivery.postpone(claim, successor)) : writer.tooLarge(next);
     }
 
-    /** See {@link ItemDispatcher.Delivery#putBack}. */
+    /** See {@link DeliveryDriver#putBack}. */
     CompletableFuture<Void> putBackAsync(String reason) {
-        return settle(() -> delivery.putBack(reason));
+        return settle(() -> delivery.putBack(claim, reason));
     }
 
     private CompletableFuture<Void> settle(Supplier<CompletableFuture<Void>> settlement) {
@@ -359,7 +364,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Void> releaseAsync() {
         return deferredAck == null && end()
-                ? context.callNow(() -> delivery.release().copy())
+                ? context.callNow(() -> delivery.release(claim))
                 : CompletableFuture.completedFuture(null);
     }
 

@@ -1,4 +1,13 @@
 package dev.baton.recipes.queue;
+import dev.baton.recipes.internal.queue.delivery.ItemClaim;
+import dev.baton.recipes.internal.queue.layout.QueueClock;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
+import dev.baton.recipes.internal.queue.layout.ItemCodec;
+import dev.baton.recipes.internal.queue.delivery.DeliveryDriver;
+import dev.baton.recipes.internal.queue.layout.ItemRemoval;
+import dev.baton.recipes.internal.queue.layout.QueueListing;
+import dev.baton.recipes.internal.queue.delivery.WaitingCalls;
+import java.util.function.Function;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
@@ -50,6 +59,8 @@ import java.util.function.Predicate;
  *       order. The outcome is unknown only if the session is lost too, or the call times out.
  *   <li><b>The size limit</b> is approximate: concurrent producers can exceed it by the number of items that they are
  *       adding.
+ *   <li><b>Consumers stop claiming</b> while they hold as many items as a client can list: about 12,000 with the default
+ *       frame size, or 7,700 if all have priorities and delays.
  *   <li><b>If the client is closed</b>, calls fail with {@link dev.baton.client.error.ClientClosedException}, and other
  *       consumers get the claimed items.
  * </ul>
@@ -68,7 +79,7 @@ import java.util.function.Predicate;
  * @param <T> the type of the items
  */
 public final class WorkQueue<T> implements AutoCloseable {
-    // ItemDispatcher shows the way of an item to a consumer, and QueueWriter its way into the queue.
+    // DeliveryMachine shows the way of an item to a consumer, and QueueWriter its way into the queue.
 
     private static final int CONCURRENCY_MAX = 10_000;
 
@@ -84,7 +95,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     private final ItemFinder finder;
     private final DeadLetterStore<T> deadLetters;
     private final Retries<T> retries;
-    final ItemDispatcher<T> dispatcher;
+    private final DeliveryDriver<WorkItem<T>> delivery;
 
     private WorkQueue(BatonClient client, String path, DataCodec<T> codec, WorkQueueOptions<? super T> options) {
         this.context = RecipeContext.of(client);
@@ -106,7 +117,25 @@ public final class WorkQueue<T> implements AutoCloseable {
         this.finder = new ItemFinder(this.client, path);
         this.deadLetters = new DeadLetterStore<>(context, layout, codec, writer, options.maxDeadLetters());
         this.retries = new Retries<>(layout, codec, clock);
-        this.dispatcher = new ItemDispatcher<>(this, context, layout, codec, options, clock, writer, deadLetters);
+        this.delivery = new DeliveryDriver<>(context, layout, options.delivery(), clock, deadLetters::add, this::itemOf);
+    }
+
+    private WorkItem<T> itemOf(ItemClaim claim) {
+        return new WorkItem<>(context, delivery, claim, codec, order, writer);
+    }
+
+    /** Starts a call behind the acknowledgments and other settlements that its thread has asked for. */
+    private <R> CompletableFuture<R> call(Function<BatonClient, CompletableFuture<R>> requests) {
+        return context.call(view -> {
+            delivery.flush();
+            return requests.apply(view);
+        });
+    }
+
+    /** Returns the {@code DeliveryDriver}, with which the simulator plays the threads of a consumer. */
+    @InternalApi
+    public Object driver() {
+        return delivery;
     }
 
     /** Returns the queue at a path, with {@link WorkQueueOptions#DEFAULT}. Sends no request. */
@@ -156,16 +185,17 @@ public final class WorkQueue<T> implements AutoCloseable {
      *
      * <p>The handler must not close its item, which would release it without counting the attempt.
      *
-     * @param concurrency the number of items to process concurrently, each on its own daemon thread; at most 10,000
+     * @param concurrency the number of items to process concurrently, each on its own daemon thread or
+     *     {@linkplain WorkQueueOptions#withVirtualThreads virtual thread}; at most 10,000
      * @throws IllegalStateException if this queue object is closed
      */
     public WorkQueueConsumer consume(int concurrency, ItemHandler<T> handler) {
         Objects.requireNonNull(handler, "handler");
         Arguments.between("concurrency", concurrency, 1, CONCURRENCY_MAX);
-        if (dispatcher.isClosed()) {
+        if (delivery.isClosed()) {
             throw WaitingCalls.closedError(path);
         }
-        return new WorkQueueConsumer(context, path, options, dispatcher, concurrency, handler).start();
+        return new WorkQueueConsumer(this, context, path, options, delivery, concurrency, handler).start();
     }
 
     /**
@@ -222,7 +252,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<List<String>> putAllAsync(List<T> items) {
         List<QueueWriter.Entry> entries = items.stream().map(this::entry).toList();
-        return context.call(view -> put(view, entries));
+        return call(view -> put(view, entries));
     }
 
     /**
@@ -247,11 +277,11 @@ public final class WorkQueue<T> implements AutoCloseable {
         List<QueueWriter.Entry> entries = items.stream()
                 .map(one -> entry(order.nameOf(one.item), one.item, one.traceContext, one.key))
                 .toList();
-        return context.call(view -> put(view, entries));
+        return call(view -> put(view, entries));
     }
 
     private CompletableFuture<String> putOne(QueueWriter.Entry entry) {
-        return context.call(view -> Futures.mapped(put(view, List.of(entry)), ids -> ids.get(0)));
+        return call(view -> Futures.mapped(put(view, List.of(entry)), ids -> ids.get(0)));
     }
 
     private CompletableFuture<List<String>> put(BatonClient view, List<QueueWriter.Entry> entries) {
@@ -259,7 +289,7 @@ public final class WorkQueue<T> implements AutoCloseable {
         CompletableFuture<List<String>> ids = Futures.composed(writer.put(view, entries), this::idsOf);
         var unused = ids.thenAccept(added -> added.stream()
                 .findFirst()
-                .filter(id -> QueueOrder.dueMillis(id) != 0)
+                .filter(id -> QueueLayout.dueMillis(id) != 0)
                 .ifPresent(id -> clock.compareWith(ZnodePath.child(path, id), beforeMillis)));
         return ids;
     }
@@ -311,7 +341,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Boolean> removeAsync(String id) {
         checkId(id);
-        return context.call(view -> new ItemRemoval(view, ZnodePath.child(path, id), layout).start());
+        return call(view -> new ItemRemoval(view, ZnodePath.child(path, id), layout).start());
     }
 
     private static void checkId(String id) {
@@ -337,7 +367,7 @@ public final class WorkQueue<T> implements AutoCloseable {
         Arguments.positive(timeout);
         return context.callNow(
                 () -> Futures.mapped(
-                        dispatcher.take(timeout),
+                        delivery.take(timeout),
                         found -> found.orElseThrow(
                                 () -> Failures.waitedTooLong("take", path, client, "no item", timeout)),
                         WorkItem::release),
@@ -371,7 +401,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Optional<WorkItem<T>>> pollAsync(Duration timeout) {
         Arguments.notNegative("timeout", timeout);
-        return context.callNow(() -> dispatcher.take(timeout), item -> item.ifPresent(WorkItem::release));
+        return context.callNow(() -> delivery.take(timeout), item -> item.ifPresent(WorkItem::release));
     }
 
     /**
@@ -385,7 +415,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Asynchronous version of {@link #size}. */
     @CheckReturnValue
     public CompletableFuture<Integer> sizeAsync() {
-        return context.call(() -> writer.confirmedSize());
+        return call(view -> writer.confirmedSize());
     }
 
     /** Counts the items and dead letters. This lists the whole queue, so it costs more than {@link #size}. */
@@ -396,11 +426,11 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Asynchronous version of {@link #status}. */
     @CheckReturnValue
     public CompletableFuture<QueueStatus> statusAsync() {
-        return context.call(view -> QueueStatus.read(view, layout, retries, clock.nowMillis()));
+        return call(view -> QueueStatus.read(view, layout, retries, clock.nowMillis()));
     }
 
     QueueListing listing() {
-        return context.awaitRead("list", path, () -> context.call(view -> QueueListing.read(view, layout)));
+        return context.awaitRead("list", path, () -> call(view -> QueueListing.read(view, layout)));
     }
 
     /**
@@ -419,7 +449,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Asynchronous version of {@link #pause}. */
     @CheckReturnValue
     public CompletableFuture<Boolean> pauseAsync() {
-        return context.call(view -> layout.pause(view));
+        return call(view -> layout.pause(view));
     }
 
     /**
@@ -434,7 +464,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Asynchronous version of {@link #resume}. */
     @CheckReturnValue
     public CompletableFuture<Boolean> resumeAsync() {
-        return context.call(view -> layout.resume(view));
+        return call(view -> layout.resume(view));
     }
 
     /** Returns the items that have failed and are not dead letters yet, oldest first. */
@@ -445,7 +475,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Asynchronous version of {@link #retryingItems}. */
     @CheckReturnValue
     public CompletableFuture<List<RetryingItem<T>>> retryingItemsAsync() {
-        return context.call(view -> retries.list(view));
+        return call(view -> retries.list(view));
     }
 
     /**
@@ -461,7 +491,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Asynchronous version of {@link #retryNow()}. */
     @CheckReturnValue
     public CompletableFuture<Integer> retryNowAsync() {
-        return context.call(view -> retries.retryNow(view, id -> true));
+        return call(view -> retries.retryNow(view, id -> true));
     }
 
     /** Like {@link #retryNow()}, but only for the items with the given {@linkplain RetryingItem#id() ids}. */
@@ -473,7 +503,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Integer> retryNowAsync(Collection<String> ids) {
         Set<String> chosen = Set.copyOf(ids);
-        return context.call(view -> retries.retryNow(view, chosen::contains));
+        return call(view -> retries.retryNow(view, chosen::contains));
     }
 
     /**
@@ -487,7 +517,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Asynchronous version of {@link #deadLetters}. */
     @CheckReturnValue
     public CompletableFuture<List<DeadLetter<T>>> deadLettersAsync() {
-        return context.call(view -> deadLetters.list(view, refusal -> {
+        return call(view -> deadLetters.list(view, refusal -> {
             throw refusal;
         }));
     }
@@ -500,7 +530,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     @InternalApi
     public List<DeadLetter<T>> readableDeadLetters(Consumer<NoAuthException> refused) {
         Objects.requireNonNull(refused, "refused");
-        return context.awaitRead("deadLetters", path, () -> context.call(view -> deadLetters.list(view, refused)));
+        return context.awaitRead("deadLetters", path, () -> call(view -> deadLetters.list(view, refused)));
     }
 
     /** Requeues or purges the {@link #readableDeadLetters} that a filter accepts, and returns their number. */
@@ -510,7 +540,7 @@ public final class WorkQueue<T> implements AutoCloseable {
         return context.awaitWrite(
                 purge ? "purgeDeadLetters" : "requeueDeadLetters",
                 path,
-                () -> context.call(view -> deadLetters.changeReadable(view, filter, purge)));
+                () -> call(view -> deadLetters.changeReadable(view, filter, purge)));
     }
 
     /**
@@ -529,7 +559,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Boolean> requeueDeadLetterAsync(String id) {
         checkId(id);
-        return context.call(view -> deadLetters.requeue(view, id).thenApply(count -> count > 0));
+        return call(view -> deadLetters.requeue(view, id).thenApply(count -> count > 0));
     }
 
     /**
@@ -547,7 +577,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Asynchronous version of {@link #requeueDeadLetters()}. */
     @CheckReturnValue
     public CompletableFuture<Integer> requeueDeadLettersAsync() {
-        return context.call(view -> deadLetters.requeue(view, null));
+        return call(view -> deadLetters.requeue(view, null));
     }
 
     /**
@@ -564,7 +594,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Integer> requeueDeadLettersAsync(Predicate<? super DeadLetter<T>> filter) {
         Objects.requireNonNull(filter, "filter");
-        return context.call(view -> deadLetters.requeueIf(view, filter));
+        return call(view -> deadLetters.requeueIf(view, filter));
     }
 
     /**
@@ -581,7 +611,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Boolean> purgeDeadLetterAsync(String id) {
         checkId(id);
-        return context.call(view -> deadLetters.purge(view, id).thenApply(count -> count > 0));
+        return call(view -> deadLetters.purge(view, id).thenApply(count -> count > 0));
     }
 
     /** Deletes all dead letters, and returns their number. */
@@ -592,7 +622,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     /** Asynchronous version of {@link #purgeDeadLetters()}. */
     @CheckReturnValue
     public CompletableFuture<Integer> purgeDeadLettersAsync() {
-        return context.call(view -> deadLetters.purge(view, null));
+        return call(view -> deadLetters.purge(view, null));
     }
 
     /**
@@ -608,7 +638,7 @@ public final class WorkQueue<T> implements AutoCloseable {
     @CheckReturnValue
     public CompletableFuture<Integer> purgeDeadLettersAsync(Predicate<? super DeadLetter<T>> filter) {
         Objects.requireNonNull(filter, "filter");
-        return context.call(view -> deadLetters.purgeIf(view, filter));
+        return call(view -> deadLetters.purgeIf(view, filter));
     }
 
     /**
@@ -618,7 +648,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      */
     @Override
     public void close() {
-        dispatcher.close();
+        delivery.close();
     }
 
     @Override

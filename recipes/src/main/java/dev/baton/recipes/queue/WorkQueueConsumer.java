@@ -1,4 +1,7 @@
 package dev.baton.recipes.queue;
+import dev.baton.recipes.internal.queue.delivery.DeliveryDriver;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
@@ -39,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class WorkQueueConsumer implements AutoCloseable {
     private static final SafeLogger LOG = SafeLogger.of(WorkQueueConsumer.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Runnable NOTHING = () -> {};
 
     final WorkQueue<?> queue;
 
@@ -49,7 +53,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
     private final FailureLog takeFailures;
     private final List<Thread> threads = new ArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final ItemFeed<?> feed;
+    private final DeliveryDriver<?> delivery;
+    private final DeliveryDriver<?>.Feed feed;
     private final AtomicInteger running;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final Set<WorkItem<?>> activeItems = ConcurrentHashMap.newKeySet();
@@ -58,13 +63,15 @@ public final class WorkQueueConsumer implements AutoCloseable {
     private volatile boolean aborted;
 
     <T> WorkQueueConsumer(
+            WorkQueue<T> queue,
             RecipeContext context,
             String path,
             WorkQueueOptions<?> options,
-            ItemDispatcher<T> source,
+            DeliveryDriver<WorkItem<T>> delivery,
             int concurrency,
             ItemHandler<T> handler) {
-        this.queue = source.queue;
+        this.queue = queue;
+        this.delivery = delivery;
         this.context = context;
         this.client = context.client();
         this.path = path;
@@ -72,7 +79,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         this.takeFailures = new FailureLog(LOG, path);
 
         this.running = new AtomicInteger(concurrency);
-        ItemFeed<T> items = source.newFeed(concurrency);
+        DeliveryDriver<WorkItem<T>>.Feed items = delivery.new Feed(concurrency);
         this.feed = items;
         for (int i = 1; i <= concurrency; i++) {
             String name = "baton-consumer-" + path + "-" + i;
@@ -108,28 +115,31 @@ public final class WorkQueueConsumer implements AutoCloseable {
 
     private void stopTaking() {
         closed.countDown();
-        context.execute(feed::close);
+        feed.close();
     }
 
     private boolean isClosed() {
         return closed.getCount() == 0;
     }
 
-    private <T> void run(ItemFeed<T>.Handler slot, ItemHandler<T> handler) {
+    private <T> void run(DeliveryDriver<WorkItem<T>>.Feed.Handler slot, ItemHandler<T> handler) {
+        // An acknowledgment travels with the request for the next item, so that one decision sees both.
+        Runnable acknowledgment = NOTHING;
         try {
             while (!isClosed()) {
-                next(slot).ifPresent(item -> {
-                    // Clear any stale interrupt before checking isClosed(). A later interrupt comes from close(), and
-                    // must reach the handler.
-                    boolean unused = Thread.interrupted();
-                    if (isClosed()) {
-                        item.release();
-                    } else {
-                        process(item, handler);
-                    }
-                });
+                WorkItem<T> item = next(slot, acknowledgment);
+                acknowledgment = NOTHING;
+                // Clear any stale interrupt before checking isClosed(). A later interrupt comes from close(), and
+                // must reach the handler.
+                boolean unused = Thread.interrupted();
+                if (item != null && isClosed()) {
+                    item.release();
+                } else if (item != null && process(item, handler)) {
+                    acknowledgment = acknowledgmentOf(item);
+                }
             }
         } finally {
+            context.execute(acknowledgment);
             if (running.decrementAndGet() == 0) {
                 context.execute(() -> Futures.forward(feed.drained(), stopped));
             }
@@ -137,17 +147,27 @@ public final class WorkQueueConsumer implements AutoCloseable {
     }
 
     /** Waits for an item that may start. Only closing the feed ends the wait, and not an interrupt. */
-    private <T> Optional<WorkItem<T>> next(ItemFeed<T>.Handler slot) {
+    private <T> @Nullable WorkItem<T> next(DeliveryDriver<WorkItem<T>>.Feed.Handler slot, Runnable acknowledgment) {
         try {
-            return slot.next().join();
+            return slot.next(acknowledgment).join().orElse(null);
         } catch (CompletionException e) {
             takeFailed(CallbackFuture.unwrapped(e));
-            return Optional.empty();
+            return null;
         }
     }
 
-    /** Runs the handler, and begins to settle or release its item. */
-    private <T> void process(WorkItem<T> item, ItemHandler<T> handler) {
+    private static Runnable acknowledgmentOf(WorkItem<?> item) {
+        Supplier<CompletableFuture<Void>> rest = item.beginAck();
+        return () -> {
+            var unused = rest.get().exceptionally(error -> {
+                LOG.warn("an item was processed but not acknowledged, so it may be redelivered item={}", item, CallbackFuture.unwrapped(error));
+                return null;
+            });
+        };
+    }
+
+    /** Runs the handler. Returns true if its item is to be acknowledged, and otherwise begins to fail or release it. */
+    private <T> boolean process(WorkItem<T> item, ItemHandler<T> handler) {
         activeItems.add(item);
         if (aborted) {
             item.stop(); // abortHandlers() may have run before it could see this item
@@ -155,27 +175,23 @@ public final class WorkQueueConsumer implements AutoCloseable {
         if (handler instanceof TransactionalHandler transactional) {
             item.beginDeferral(transactional);
         }
-        AtomicBoolean finishedInTrace = new AtomicBoolean();
+        AtomicReference<@Nullable Boolean> finishedInTrace = new AtomicReference<>();
         Throwable failure = null;
         try {
             if (handler instanceof TracedHandler traced) {
-                traced.handleInTrace(item, e -> {
-                    finish(item, e);
-                    finishedInTrace.set(true);
-                });
+                traced.handleInTrace(item, e -> finishedInTrace.set(finish(item, e)));
             } else {
                 handler.handle(item);
             }
         } catch (Throwable e) {
             failure = e;
         }
-        if (!finishedInTrace.get()) {
-            finish(item, failure);
-        }
+        Boolean succeeded = finishedInTrace.get();
+        return succeeded != null ? succeeded : finish(item, failure);
     }
 
-    /** Logs how the handler has ended, and settles or releases its item. */
-    private void finish(WorkItem<?> item, @Nullable Throwable failure) {
+    /** Logs how the handler has ended. The result is that of {@link #process}. */
+    private boolean finish(WorkItem<?> item, @Nullable Throwable failure) {
         // Neither the exception nor the interrupt flag tells whether a shutdown has cut the work short, because the
         // handler may have swallowed both. A closing client also makes isHeld() false before the interrupt arrives.
         boolean cutShort = aborted || context.isClosing();
@@ -187,8 +203,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
                 LOG.errorOrWarn(
                         !cutShort, "a queue handler failed after it had acknowledged its item item={}", item, failure);
             }
-            settle(item, null);
-            return;
+            return true;
         }
         if (ackCommitted != null && failure == null) {
             failure = new IllegalStateException("the item was acknowledged in a transaction that did not commit");
@@ -203,11 +218,14 @@ public final class WorkQueueConsumer implements AutoCloseable {
                     item,
                     failure);
             item.release();
-        } else if (failure instanceof HandlerNotStartedException reason) {
-            putBack(item, reason);
-        } else {
-            settle(item, failure);
+            return false;
         }
+        if (failure instanceof HandlerNotStartedException reason) {
+            putBack(item, reason);
+        } else if (failure != null) {
+            fail(item, failure);
+        }
+        return failure == null;
     }
 
     private void putBack(WorkItem<?> item, HandlerNotStartedException reason) {
@@ -227,7 +245,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         if (isClosed()) {
             return;
         }
-        if (queue.dispatcher.isClosed() || client.state().isFinal()) {
+        if (delivery.isClosed() || client.state().isFinal()) {
             LOG.info("stopping the consumer because the queue or the client was closed path={}", path);
             stopTaking();
             return;
@@ -242,34 +260,19 @@ public final class WorkQueueConsumer implements AutoCloseable {
         }
     }
 
-    /** Acknowledges or fails an item whose handler has run its course. */
-    private void settle(WorkItem<?> item, @Nullable Throwable failure) {
+    /** Fails an item whose handler has run its course. */
+    private void fail(WorkItem<?> item, Throwable failure) {
         boolean last = !item.hasEnded() && item.attempt() >= options.maxAttempts();
-        if (failure != null) {
-            String attempt = RetryBackoff.describeAttempt(item.attempt(), options.maxAttempts());
-            LOG.errorOrWarn(
-                    last,
-                    "a queue handler failed on {}; {} item={}",
-                    attempt,
-                    consequenceOfFailure(item),
-                    item,
-                    failure);
-        }
+        String attempt = RetryBackoff.describeAttempt(item.attempt(), options.maxAttempts());
+        LOG.errorOrWarn(last, "a queue handler failed on {}; {} item={}", attempt, consequenceOfFailure(item), item, failure);
         if (item.hasEnded()) {
             // The handler has already acknowledged, failed, postponed or released the item.
             return;
         }
-        var unused = CallbackFuture.awaited(
-                        failure == null ? item.ackAndGoOn() : item.failAsync(failure, /* reported= */ last))
-                .exceptionally(error -> {
-                    LOG.warn(
-                            failure == null
-                                    ? "an item was processed but not acknowledged, so it may be redelivered item={}"
-                                    : "cannot record a failed attempt, so it counts as a consumer crash item={}",
-                            item,
-                            error);
-                    return null;
-                });
+        var unused = CallbackFuture.awaited(item.failAsync(failure, /* reported= */ last)).exceptionally(error -> {
+            LOG.warn("cannot record a failed attempt, so it counts as a consumer crash item={}", item, error);
+            return null;
+        });
     }
 
     private String consequenceOfFailure(WorkItem<?> item) {

@@ -1,4 +1,6 @@
 package dev.baton.recipes.queue;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
+import dev.baton.recipes.internal.queue.delivery.DeliverySettings;
 
 import dev.baton.client.internal.Arguments;
 import dev.baton.data.InternalApi;
@@ -152,6 +154,12 @@ public final class WorkQueueOptions<T> {
     /** Returns the backoff after the given number of failures, starting at 1. */
     Duration backoff(int failures) {
         return values.backoff.after(failures);
+    }
+
+    DeliverySettings delivery() {
+        QueueOrder<T> order = values.order;
+        int nameLength = QueueLayout.PREFIX.length() + order.nameLength() + QueueLayout.SEQUENCE_LENGTH;
+        return new DeliverySettings(order.comparator(), order.isByArrival(), nameLength, values.maxAttempts, values.backoff);
     }
 
     boolean virtualThreads() {

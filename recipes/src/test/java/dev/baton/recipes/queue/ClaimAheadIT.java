@@ -1,4 +1,5 @@
 package dev.baton.recipes.queue;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -60,7 +61,7 @@ class ClaimAheadIT extends RecipeSuite {
     private void countClaims(BackEnd kind) {
         String parent = path + "-claims/";
         closing(observer(kind).addWatch(path + "-claims", AddWatchMode.PERSISTENT_RECURSIVE, event -> {
-            if (event.path().startsWith(parent) && ItemClaim.itemOfHolder(event.path()) == null) {
+            if (event.path().startsWith(parent) && QueueLayout.itemOfHolder(event.path()) == null) {
                 boolean created = event.type() == WatchEventType.NODE_CREATED;
                 claimsEver.addAndGet(created ? 1 : 0);
                 claimsMax.accumulateAndGet(claimsNow.addAndGet(created ? 1 : -1), Math::max);

@@ -1,4 +1,6 @@
 package dev.baton.recipes.queue;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
+import dev.baton.recipes.internal.queue.layout.ItemCodec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -71,9 +73,9 @@ class ItemCodecTest {
         String late = "queue-"
                 + QueueOrder.dueTime((Long millis) -> Instant.ofEpochMilli(millis))
                         .nameOf(1L << 40) + "0000000001";
-        assertThat(QueueOrder.dueMillis(late)).isEqualTo(1L << 40);
-        assertThat(QueueOrder.dueMillis("queue-0000000001")).isZero();
-        assertThat(QueueOrder.dueMillis("queue-|zz|1")).isZero();
+        assertThat(QueueLayout.dueMillis(late)).isEqualTo(1L << 40);
+        assertThat(QueueLayout.dueMillis("queue-0000000001")).isZero();
+        assertThat(QueueLayout.dueMillis("queue-|zz|1")).isZero();
         assertThat(QueueOrder.dueTime((Long millis) -> Instant.ofEpochMilli(millis))
                         .comparator()
                         .compare(soon, late))

@@ -1,4 +1,5 @@
 package dev.baton.recipes.queue;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

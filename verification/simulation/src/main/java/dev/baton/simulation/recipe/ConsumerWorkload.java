@@ -1,8 +1,9 @@
 package dev.baton.simulation.recipe;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.recipes.internal.queue.delivery.DeliveryDriver;
 
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.queue.QueueOrder;
-import dev.baton.recipes.queue.ThreadlessConsumer;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.simulation.client.SimClient;
@@ -23,7 +24,7 @@ final class ConsumerWorkload extends WorkQueueWorkload {
     private static final int BURST_MAX = 12;
     private static final int ITEMS_PER_HANDLER_MAX = 4;
 
-    private @Nullable ThreadlessConsumer<byte[]> consumer;
+    private DeliveryDriver<WorkItem<byte[]>>.@Nullable Feed consumer;
     private int handlersLeft;
     private int running;
     private int unacknowledged;
@@ -55,7 +56,9 @@ final class ConsumerWorkload extends WorkQueueWorkload {
     @Override
     void ready() {
         super.ready();
-        ThreadlessConsumer<byte[]> created = new ThreadlessConsumer<>(client(), queue(), attempts.handlers);
+        @SuppressWarnings("unchecked")
+        var driver = (DeliveryDriver<WorkItem<byte[]>>) queue().driver();
+        var created = driver.new Feed(attempts.handlers);
         consumer = created;
         for (handlersLeft = 0; handlersLeft < attempts.handlers; handlersLeft++) {
             new Handler(created).ask();
@@ -83,7 +86,7 @@ final class ConsumerWorkload extends WorkQueueWorkload {
     CompletableFuture<Void> acknowledge(WorkItem<byte[]> work) {
         attempts.ackRequested(work.fencingToken());
         unacknowledged++;
-        CompletableFuture<Void> reply = CallbackFuture.awaited(ThreadlessConsumer.acknowledge(work));
+        CompletableFuture<Void> reply = CallbackFuture.awaited(work.ackAsync());
         acknowledgment = reply.handle((done, error) -> {
             unacknowledged--;
             return null;
@@ -100,19 +103,19 @@ final class ConsumerWorkload extends WorkQueueWorkload {
 
     /** Does what a thread of the consumer does. */
     private final class Handler {
-        private final ThreadlessConsumer<byte[]> owner;
-        private final Supplier<CompletableFuture<Optional<WorkItem<byte[]>>>> next;
+        private final DeliveryDriver<WorkItem<byte[]>>.Feed owner;
+        private final DeliveryDriver<WorkItem<byte[]>>.Feed.Handler slot;
 
         /** The acknowledgment of this handler's previous item, if a crash could make that item a dead letter. */
         private CompletableFuture<Void> awaited = CompletableFuture.completedFuture(null);
 
-        Handler(ThreadlessConsumer<byte[]> owner) {
+        Handler(DeliveryDriver<WorkItem<byte[]>>.Feed owner) {
             this.owner = owner;
-            this.next = owner.newHandler();
+            this.slot = owner.new Handler();
         }
 
         void ask() {
-            var unused = next.get()
+            var unused = slot.next(() -> {})
                     .whenComplete((found, error) -> recipeWorkloads.guarded(() -> {
                         if (error == null) {
                             found.ifPresentOrElse(this::start, this::end);
@@ -125,7 +128,7 @@ final class ConsumerWorkload extends WorkQueueWorkload {
 
         private void end() {
             if (--handlersLeft == 0) {
-                track(owner.drained());
+                track(RecipeContext.of(client()).callNow(owner::drained));
             }
         }
 

@@ -43,10 +43,7 @@ class AbortedCallsTest {
             "LockHandle.revocationRequested",
             "MultiLockHandle.lost",
             "MultiLockHandle.revocationRequested",
-            "Leadership.ended",
-            // These methods belong to the simulator. WorkItem.ack and WorkQueueConsumer.close cover their work.
-            "ThreadlessConsumer.acknowledge",
-            "ThreadlessConsumer.drained");
+            "Leadership.ended");
 
     /** All cases take about ten minutes. Shorter runs test only the queues, where an abort can lose data, and jobs, whose lock parent shares its ancestors with permanent znodes. */
     static Stream<Arguments> abortedCalls() {
