@@ -51,7 +51,10 @@ public final class ApplicationThreads {
 
     /** Like {@link #newThread}, for a virtual thread. */
     public Thread newVirtualThread(String name, Runnable task) {
-        Thread thread = Thread.ofVirtual().name(name).inheritInheritableThreadLocals(false).unstarted(clearingLoader(task));
+        Thread thread = Thread.ofVirtual()
+                .name(name)
+                .inheritInheritableThreadLocals(false)
+                .unstarted(clearingLoader(task));
         thread.setContextClassLoader(loader.get());
         return thread;
     }

@@ -1,10 +1,4 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.layout.Attempts;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
-import dev.baton.recipes.internal.queue.layout.ItemCodec;
-import dev.baton.recipes.internal.queue.layout.Failure;
-import dev.baton.recipes.internal.queue.delivery.ItemClaim;
-import dev.baton.recipes.internal.queue.layout.ItemNote;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
@@ -23,6 +17,12 @@ import dev.baton.recipes.internal.node.Batches;
 import dev.baton.recipes.internal.node.ErrorText;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
+import dev.baton.recipes.internal.queue.delivery.ItemClaim;
+import dev.baton.recipes.internal.queue.layout.Attempts;
+import dev.baton.recipes.internal.queue.layout.Failure;
+import dev.baton.recipes.internal.queue.layout.ItemCodec;
+import dev.baton.recipes.internal.queue.layout.ItemNote;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
 import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;

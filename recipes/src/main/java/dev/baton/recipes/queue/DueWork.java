@@ -1,11 +1,11 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.layout.ItemCodec;
-import dev.baton.recipes.internal.queue.layout.QueueListing;
 
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.Durations;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.InternalApi;
+import dev.baton.recipes.internal.queue.layout.ItemCodec;
+import dev.baton.recipes.internal.queue.layout.QueueListing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

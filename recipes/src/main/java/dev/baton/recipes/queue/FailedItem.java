@@ -1,10 +1,10 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.layout.Failure;
-import dev.baton.recipes.internal.queue.layout.ItemCodec;
 
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.queue.layout.Failure;
+import dev.baton.recipes.internal.queue.layout.ItemCodec;
 import dev.baton.recipes.node.MalformedValueException;
 import java.io.IOException;
 import java.util.Optional;

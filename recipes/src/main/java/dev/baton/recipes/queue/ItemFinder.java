@@ -1,5 +1,4 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
@@ -7,6 +6,7 @@ import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.Batches;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
 import dev.baton.recipes.queue.QueueWriter.Entry;
 import dev.baton.wire.path.ZnodePath;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
 
 import dev.baton.client.internal.Arguments;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Locale;

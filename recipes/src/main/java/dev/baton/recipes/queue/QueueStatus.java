@@ -1,10 +1,10 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
-import dev.baton.recipes.internal.queue.layout.QueueListing;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.InternalApi;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
+import dev.baton.recipes.internal.queue.layout.QueueListing;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Instant;
 import java.util.List;

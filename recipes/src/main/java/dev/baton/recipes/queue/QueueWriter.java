@@ -1,6 +1,4 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
-import dev.baton.recipes.internal.queue.layout.QueueCollisions;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
@@ -19,6 +17,8 @@ import dev.baton.data.Stat;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.node.SequenceExhaustedException;
+import dev.baton.recipes.internal.queue.layout.QueueCollisions;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

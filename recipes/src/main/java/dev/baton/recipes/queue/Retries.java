@@ -1,10 +1,4 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.layout.Attempts;
-import dev.baton.recipes.internal.queue.layout.QueueClock;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
-import dev.baton.recipes.internal.queue.layout.Failure;
-import dev.baton.recipes.internal.queue.layout.ItemNote;
-import dev.baton.recipes.internal.queue.layout.QueueListing;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
@@ -14,6 +8,12 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.internal.node.Batches;
 import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.queue.layout.Attempts;
+import dev.baton.recipes.internal.queue.layout.Failure;
+import dev.baton.recipes.internal.queue.layout.ItemNote;
+import dev.baton.recipes.internal.queue.layout.QueueClock;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
+import dev.baton.recipes.internal.queue.layout.QueueListing;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Instant;
 import java.util.HashMap;

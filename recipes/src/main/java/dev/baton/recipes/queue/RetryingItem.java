@@ -1,6 +1,6 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.layout.Failure;
 
+import dev.baton.recipes.internal.queue.layout.Failure;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -1,11 +1,4 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.delivery.QueueWatch;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
-import dev.baton.recipes.internal.queue.layout.ItemCodec;
-import dev.baton.recipes.internal.queue.layout.QueueCollisions;
-import dev.baton.recipes.internal.queue.delivery.WaitingCalls;
-import dev.baton.recipes.internal.queue.delivery.ClaimOutcome;
-import dev.baton.recipes.internal.queue.delivery.QueueIndex;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
@@ -23,11 +16,18 @@ import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.CreateMode;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
-import dev.baton.recipes.internal.statemachine.QueuePosition;
-import dev.baton.recipes.node.MalformedValueException;
+import dev.baton.recipes.internal.queue.delivery.ClaimOutcome;
 import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Failed;
 import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Lost;
 import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Taken;
+import dev.baton.recipes.internal.queue.delivery.QueueIndex;
+import dev.baton.recipes.internal.queue.delivery.QueueWatch;
+import dev.baton.recipes.internal.queue.delivery.WaitingCalls;
+import dev.baton.recipes.internal.queue.layout.ItemCodec;
+import dev.baton.recipes.internal.queue.layout.QueueCollisions;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
+import dev.baton.recipes.internal.statemachine.QueuePosition;
+import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,7 +107,8 @@ public final class SimpleQueue<T> implements AutoCloseable {
         this.path = path;
         this.codec = codec;
         this.calls = new WaitingCalls<>(context, path, this::choose);
-        this.watch = new QueueWatch(context, path, List.of(path), new Items(), () -> context.execute(this::choose), calls::failAll);
+        this.watch = new QueueWatch(
+                context, path, List.of(path), new Items(), () -> context.execute(this::choose), calls::failAll);
         this.collisions = new QueueCollisions(this.client, path, List.of());
         this.writer = new QueueWriter(this.client, path, collisions, maxItems, 0, PREFIX.length(), 0);
     }

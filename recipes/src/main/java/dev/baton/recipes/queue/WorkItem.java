@@ -1,24 +1,24 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.delivery.ItemClaim;
-import dev.baton.client.CreateOptions;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
-import dev.baton.data.CreateMode;
-import dev.baton.recipes.internal.queue.layout.ItemCodec;
-import dev.baton.recipes.internal.queue.delivery.DeliveryDriver;
-import dev.baton.recipes.internal.queue.layout.Failure;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.client.Transaction;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.data.CreateMode;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.contention.SessionLease;
 import dev.baton.recipes.internal.contention.ZnodeHold;
 import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.queue.delivery.DeliveryDriver;
+import dev.baton.recipes.internal.queue.delivery.ItemClaim;
+import dev.baton.recipes.internal.queue.layout.Failure;
+import dev.baton.recipes.internal.queue.layout.ItemCodec;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
 import dev.baton.recipes.internal.starter.TransactionalHandler;
 import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.wire.path.ZnodePath;
@@ -332,7 +332,10 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
                 QueueLayout.PREFIX + QueueOrder.nameOfDueTime(notBefore.toEpochMilli()),
                 ItemCodec.encode(codec.encode(newValue), content.trailer()));
         Transaction successor = client.transaction()
-                .create(ZnodePath.child(ZnodePath.parent(path), next.prefix()), next.data(), CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL));
+                .create(
+                        ZnodePath.child(ZnodePath.parent(path), next.prefix()),
+                        next.data(),
+                        CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL));
         return writer.isReadable(next) ? settle(() -> delivery.postpone(claim, successor)) : writer.tooLarge(next);
     }
 

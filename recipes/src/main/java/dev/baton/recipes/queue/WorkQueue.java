@@ -1,13 +1,4 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.delivery.ItemClaim;
-import dev.baton.recipes.internal.queue.layout.QueueClock;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
-import dev.baton.recipes.internal.queue.layout.ItemCodec;
-import dev.baton.recipes.internal.queue.delivery.DeliveryDriver;
-import dev.baton.recipes.internal.queue.layout.ItemRemoval;
-import dev.baton.recipes.internal.queue.layout.QueueListing;
-import dev.baton.recipes.internal.queue.delivery.WaitingCalls;
-import java.util.function.Function;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
@@ -19,6 +10,14 @@ import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.InternalApi;
 import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.queue.delivery.DeliveryDriver;
+import dev.baton.recipes.internal.queue.delivery.ItemClaim;
+import dev.baton.recipes.internal.queue.delivery.WaitingCalls;
+import dev.baton.recipes.internal.queue.layout.ItemCodec;
+import dev.baton.recipes.internal.queue.layout.ItemRemoval;
+import dev.baton.recipes.internal.queue.layout.QueueClock;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
+import dev.baton.recipes.internal.queue.layout.QueueListing;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -117,7 +117,8 @@ public final class WorkQueue<T> implements AutoCloseable {
         this.finder = new ItemFinder(this.client, path);
         this.deadLetters = new DeadLetterStore<>(context, layout, codec, writer, options.maxDeadLetters());
         this.retries = new Retries<>(layout, codec, clock);
-        this.delivery = new DeliveryDriver<>(context, layout, options.delivery(), clock, deadLetters::add, this::itemOf);
+        this.delivery =
+                new DeliveryDriver<>(context, layout, options.delivery(), clock, deadLetters::add, this::itemOf);
     }
 
     private WorkItem<T> itemOf(ItemClaim claim) {

@@ -1,7 +1,4 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.delivery.DeliveryDriver;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
@@ -14,22 +11,23 @@ import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.node.RetryBackoff;
+import dev.baton.recipes.internal.queue.delivery.DeliveryDriver;
 import dev.baton.recipes.internal.starter.HandlerNotStartedException;
 import dev.baton.recipes.internal.starter.TracedHandler;
 import dev.baton.recipes.internal.starter.TransactionalHandler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +82,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
         for (int i = 1; i <= concurrency; i++) {
             String name = "baton-consumer-" + path + "-" + i;
             Runnable task = () -> run(items.new Handler(), handler);
-            threads.add(options.virtualThreads() ? context.newVirtualThread(name, task) : context.newThread(name, task));
+            threads.add(
+                    options.virtualThreads() ? context.newVirtualThread(name, task) : context.newThread(name, task));
         }
     }
 
@@ -160,7 +159,10 @@ public final class WorkQueueConsumer implements AutoCloseable {
         Supplier<CompletableFuture<Void>> rest = item.beginAck();
         return () -> {
             var unused = rest.get().exceptionally(error -> {
-                LOG.warn("an item was processed but not acknowledged, so it may be redelivered item={}", item, CallbackFuture.unwrapped(error));
+                LOG.warn(
+                        "an item was processed but not acknowledged, so it may be redelivered item={}",
+                        item,
+                        CallbackFuture.unwrapped(error));
                 return null;
             });
         };
@@ -264,15 +266,17 @@ public final class WorkQueueConsumer implements AutoCloseable {
     private void fail(WorkItem<?> item, Throwable failure) {
         boolean last = !item.hasEnded() && item.attempt() >= options.maxAttempts();
         String attempt = RetryBackoff.describeAttempt(item.attempt(), options.maxAttempts());
-        LOG.errorOrWarn(last, "a queue handler failed on {}; {} item={}", attempt, consequenceOfFailure(item), item, failure);
+        LOG.errorOrWarn(
+                last, "a queue handler failed on {}; {} item={}", attempt, consequenceOfFailure(item), item, failure);
         if (item.hasEnded()) {
             // The handler has already acknowledged, failed, postponed or released the item.
             return;
         }
-        var unused = CallbackFuture.awaited(item.failAsync(failure, /* reported= */ last)).exceptionally(error -> {
-            LOG.warn("cannot record a failed attempt, so it counts as a consumer crash item={}", item, error);
-            return null;
-        });
+        var unused = CallbackFuture.awaited(item.failAsync(failure, /* reported= */ last))
+                .exceptionally(error -> {
+                    LOG.warn("cannot record a failed attempt, so it counts as a consumer crash item={}", item, error);
+                    return null;
+                });
     }
 
     private String consequenceOfFailure(WorkItem<?> item) {

@@ -1,10 +1,10 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
-import dev.baton.recipes.internal.queue.delivery.DeliverySettings;
 
 import dev.baton.client.internal.Arguments;
 import dev.baton.data.InternalApi;
 import dev.baton.recipes.internal.node.RetryBackoff;
+import dev.baton.recipes.internal.queue.delivery.DeliverySettings;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -159,7 +159,8 @@ public final class WorkQueueOptions<T> {
     DeliverySettings delivery() {
         QueueOrder<T> order = values.order;
         int nameLength = QueueLayout.PREFIX.length() + order.nameLength() + QueueLayout.SEQUENCE_LENGTH;
-        return new DeliverySettings(order.comparator(), order.isByArrival(), nameLength, values.maxAttempts, values.backoff);
+        return new DeliverySettings(
+                order.comparator(), order.isByArrival(), nameLength, values.maxAttempts, values.backoff);
     }
 
     boolean virtualThreads() {

@@ -1,5 +1,4 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +8,7 @@ import dev.baton.client.DataCodec;
 import dev.baton.data.AddWatchMode;
 import dev.baton.data.WatchEventType;
 import dev.baton.recipes.RecipeSuite;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.FaultProxy.Direction;
 import dev.baton.testing.harness.BackEnd;

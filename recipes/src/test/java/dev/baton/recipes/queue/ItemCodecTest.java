@@ -1,10 +1,10 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
-import dev.baton.recipes.internal.queue.layout.ItemCodec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.recipes.internal.queue.layout.ItemCodec;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -1,6 +1,4 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
-import dev.baton.recipes.internal.queue.layout.ItemNote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +7,8 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.recipes.RecipeSuite;
+import dev.baton.recipes.internal.queue.layout.ItemNote;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
 import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;

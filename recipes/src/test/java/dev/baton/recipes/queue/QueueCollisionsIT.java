@@ -1,5 +1,4 @@
 package dev.baton.recipes.queue;
-import dev.baton.recipes.internal.queue.layout.ItemCodec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -13,6 +12,7 @@ import dev.baton.data.AclId;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Perms;
 import dev.baton.recipes.RecipeSuite;
+import dev.baton.recipes.internal.queue.layout.ItemCodec;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
 import java.util.List;

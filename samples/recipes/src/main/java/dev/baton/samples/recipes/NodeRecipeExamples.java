@@ -162,6 +162,15 @@ final class NodeRecipeExamples {
         return consumer;
     }
 
+    WorkQueueConsumer virtualThreads() {
+        // tag::virtualThreads[]
+        WorkQueueOptions<Object> options = WorkQueueOptions.DEFAULT.withVirtualThreads(true);
+        WorkQueue<String> mails = WorkQueue.on(client, "/queues/slow", DataCodec.utf8(), options);
+        WorkQueueConsumer consumer = mails.consume(5_000, mail -> send(mail.value()));
+        // end::virtualThreads[]
+        return consumer;
+    }
+
     void delayed(WorkQueue<String> mails) {
         // tag::delayed[]
         mails.put("reminder", Duration.ofHours(1));

@@ -442,6 +442,15 @@ class ExamplesTest {
     }
 
     @Test
+    void thousandsOfHandlersProcessAnItem() {
+        WorkQueue<String> mails = queue("/queues/slow");
+        try (var _ = nodes.virtualThreads()) {
+            mails.put("welcome");
+            eventually(() -> assertThat(mails.size()).isZero());
+        }
+    }
+
+    @Test
     void anItemThatAlwaysFailsBecomesADeadLetter() {
         WorkQueue<String> mails = queue("/queues/retried");
         nodes.retries();

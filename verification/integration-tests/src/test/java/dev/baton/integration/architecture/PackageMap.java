@@ -88,7 +88,11 @@ record PackageMap(String root) {
     DescribedPredicate<JavaClass> pure() {
         return JavaClass.Predicates.resideInAnyPackage(purePackages())
                 .and(JavaClass.Predicates.resideOutsideOfPackages(all(List.of("wire.certificate..", "wire.host"))))
-                .or(member().and(HasName.Predicates.nameMatching(".*(Machine|\\.Cron|\\.StickyAssignment)(\\$.*)?")));
+                .or(member().and(HasName.Predicates.nameMatching(".*(Machine|\\.Cron|\\.StickyAssignment)(\\$.*)?")))
+                .or(
+                        member().and(
+                                        HasName.Predicates.nameMatching(
+                                                ".*\\.delivery\\.(Item|Recipient|Command|Conditions|ItemChooser|WaitingLine|ClaimWindow)(\\$.*)?")));
     }
 
     private String[] purePackages() {

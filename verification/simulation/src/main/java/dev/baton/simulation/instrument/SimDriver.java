@@ -103,6 +103,11 @@ public final class SimDriver {
         toLoop(() -> atOnce(task));
     }
 
+    /** Lets the events of this instant go first. */
+    public void afterTurn(Runnable task) {
+        SimulatedJdk.host().after(0, () -> execute(task));
+    }
+
     public boolean isOnLoop() {
         return tasks.isCurrent();
     }

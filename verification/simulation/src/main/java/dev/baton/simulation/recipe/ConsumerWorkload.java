@@ -1,8 +1,8 @@
 package dev.baton.simulation.recipe;
-import dev.baton.client.internal.recipe.RecipeContext;
-import dev.baton.recipes.internal.queue.delivery.DeliveryDriver;
 
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.recipes.internal.queue.delivery.DeliveryDriver;
 import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
@@ -10,9 +10,7 @@ import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.ViolationError;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**

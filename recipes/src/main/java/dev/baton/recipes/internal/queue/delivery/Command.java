@@ -1,10 +1,11 @@
 package dev.baton.recipes.internal.queue.delivery;
-import org.jspecify.annotations.Nullable;
-import dev.baton.recipes.internal.queue.layout.Attempts;
-import dev.baton.recipes.internal.queue.delivery.Recipient.Handler;
+
 import dev.baton.client.Transaction;
+import dev.baton.recipes.internal.queue.delivery.Recipient.Handler;
+import dev.baton.recipes.internal.queue.layout.Attempts;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What the {@link DeliveryMachine} asks its driver to do, in order. Each names the input that answers it, if any. */
 sealed interface Command {

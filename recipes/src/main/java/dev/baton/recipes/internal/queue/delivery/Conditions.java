@@ -1,10 +1,12 @@
 package dev.baton.recipes.internal.queue.delivery;
+
 import java.time.Duration;
 
 /**
  * What the client knows at the time of a decision.
  *
  * @param calls the number of waiting calls of {@code take} and {@code poll}
+ * @param expiringCalls how many of them end as soon as no item is free
  * @param current whether the index is up to date
  * @param generation see {@link QueueWatch#generation}
  * @param closing whether the client is closing, after which a claim would look like a crash
@@ -13,6 +15,7 @@ import java.time.Duration;
  */
 record Conditions(
         int calls,
+        int expiringCalls,
         boolean current,
         long generation,
         boolean paused,

@@ -1,39 +1,39 @@
 package dev.baton.recipes.internal.queue.delivery;
-import dev.baton.recipes.internal.queue.layout.Attempts;
-import java.util.function.Consumer;
-import java.util.ArrayList;
-import java.util.HashMap;
-import dev.baton.recipes.internal.queue.layout.QueueClock;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
-import dev.baton.client.event.ConnectionState;
-import java.util.concurrent.CompletableFuture;
-import dev.baton.recipes.internal.queue.delivery.WaitingCalls.Call;
-import dev.baton.recipes.internal.queue.delivery.Command.Request;
-import dev.baton.recipes.internal.queue.delivery.Command.Start;
-import dev.baton.recipes.internal.queue.delivery.Command.CheckClock;
-import dev.baton.client.internal.Futures;
-import java.util.UUID;
-import java.util.function.BooleanSupplier;
+
 import dev.baton.client.BatonClient;
+import dev.baton.client.Transaction;
+import dev.baton.client.event.ConnectionState;
+import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.contention.SessionLease;
-import dev.baton.client.Transaction;
-import org.jspecify.annotations.Nullable;
-import dev.baton.client.internal.FailureLog;
-import dev.baton.recipes.internal.queue.delivery.Command.Refuse;
-import dev.baton.recipes.internal.queue.delivery.Command.Warn;
-import java.util.Map;
-import dev.baton.recipes.internal.queue.delivery.Command.Expire;
-import java.util.LinkedHashMap;
-import java.util.function.Function;
 import dev.baton.recipes.internal.queue.delivery.Command.AwaitSlot;
-import dev.baton.recipes.internal.queue.layout.Failure;
-import dev.baton.wire.path.ZnodePath;
-import java.util.Optional;
-import dev.baton.client.event.ListenerRegistration;
+import dev.baton.recipes.internal.queue.delivery.Command.CheckClock;
+import dev.baton.recipes.internal.queue.delivery.Command.Expire;
+import dev.baton.recipes.internal.queue.delivery.Command.Refuse;
+import dev.baton.recipes.internal.queue.delivery.Command.Request;
+import dev.baton.recipes.internal.queue.delivery.Command.Start;
 import dev.baton.recipes.internal.queue.delivery.Command.Wake;
+import dev.baton.recipes.internal.queue.delivery.Command.Warn;
+import dev.baton.recipes.internal.queue.delivery.WaitingCalls.Call;
+import dev.baton.recipes.internal.queue.layout.Attempts;
+import dev.baton.recipes.internal.queue.layout.Failure;
+import dev.baton.recipes.internal.queue.layout.QueueClock;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
+import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the {@link DeliveryMachine} of one queue object. It passes on the calls of handlers and of the application, asks
@@ -93,8 +93,10 @@ public final class DeliveryDriver<I> {
                 () -> CrashRetrySlot.of(context),
                 System.nanoTime());
         this.calls = new WaitingCalls<>(context, layout.path, changed);
-        this.observer = new QueueObserver(context, layout, settings.order(), clock, machine.queue, changed, this::refuseAll);
-        this.requests = new ItemRequests(client, layout, clock, observer.watch, settings.maxAttempts(), deadLetters, this::input);
+        this.observer =
+                new QueueObserver(context, layout, settings.order(), clock, machine.queue, changed, this::refuseAll);
+        this.requests = new ItemRequests(
+                client, layout, clock, observer.watch, settings.maxAttempts(), deadLetters, this::input);
     }
 
     /** Returns the machine for an input, which a decision will follow. */
@@ -131,7 +133,10 @@ public final class DeliveryDriver<I> {
         boolean paused = observer.isPaused();
         return new Conditions(
                 calls.size(),
-                machine.isInNeed(calls.size()) ? watch.refresh(paused || !machine.queue.index().hasFree()) : watch.isCurrent(),
+                calls.expiring(),
+                machine.isInNeed(calls.size())
+                        ? watch.refresh(paused || !machine.queue.index().hasFree())
+                        : watch.isCurrent(),
                 watch.generation(),
                 paused,
                 context.isClosing(),
@@ -143,13 +148,15 @@ public final class DeliveryDriver<I> {
     private void execute(Command command) {
         switch (command) {
             case Start(Item item, Recipient.Handler handler) -> start(item, handler);
-            case Refuse(Recipient.Handler handler, Throwable error) -> resultFor(handler).completeExceptionally(error);
+            case Refuse(Recipient.Handler handler, Throwable error) ->
+                resultFor(handler).completeExceptionally(error);
             case Expire(int spared) -> calls.expire(spared);
             case Wake(long atNanos) -> observer.watch.wakeAt(atNanos);
             case AwaitSlot _ -> CrashRetrySlot.of(context).onRelease(changed);
             case CheckClock(String item) -> clock.compareWith(ZnodePath.child(layout.path, item), 0);
             case Warn(String topic, String message) ->
-                warnings.computeIfAbsent(topic, _ -> new FailureLog(QueueLayout.LOG, layout.path)).warn(message);
+                warnings.computeIfAbsent(topic, _ -> new FailureLog(QueueLayout.LOG, layout.path))
+                        .warn(message);
             case Request request -> requests.send(request);
         }
     }
@@ -162,7 +169,8 @@ public final class DeliveryDriver<I> {
 
     /** Ends the wait of a handler or of the oldest call. The result is already complete if there is none any more. */
     private CompletableFuture<Optional<I>> resultFor(Recipient.@Nullable Handler handler) {
-        var result = handler != null ? askingHandlers.remove(handler) : calls.size() > 0 ? calls.dequeue().result : null;
+        var result =
+                handler != null ? askingHandlers.remove(handler) : calls.size() > 0 ? calls.dequeue().result : null;
         return result != null ? result : CompletableFuture.completedFuture(Optional.empty());
     }
 
@@ -332,7 +340,8 @@ public final class DeliveryDriver<I> {
          */
         public CompletableFuture<Void> drained() {
             close();
-            return when(() -> consumer.closed && !consumer.isSettling()).thenCompose(done -> whenReleased(consumer::isEmpty));
+            return when(() -> consumer.closed && !consumer.isSettling())
+                    .thenCompose(done -> whenReleased(consumer::isEmpty));
         }
     }
 }

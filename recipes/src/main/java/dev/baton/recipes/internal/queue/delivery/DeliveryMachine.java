@@ -1,40 +1,41 @@
 package dev.baton.recipes.internal.queue.delivery;
-import dev.baton.recipes.internal.queue.layout.Attempts;
-import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Failed;
-import java.util.ArrayList;
-import dev.baton.recipes.internal.queue.delivery.Command.DeadLetter;
-import dev.baton.recipes.internal.queue.delivery.Command.Replace;
-import java.util.SequencedSet;
-import dev.baton.recipes.internal.queue.delivery.Command.Start;
-import dev.baton.recipes.internal.queue.delivery.Command.Retry;
-import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Lost;
-import dev.baton.recipes.internal.queue.delivery.WaitingLine.Turn;
+
 import dev.baton.client.Transaction;
-import dev.baton.recipes.internal.queue.delivery.Command.Prepare;
-import org.jspecify.annotations.Nullable;
-import dev.baton.recipes.internal.queue.delivery.Command.PutBack;
-import java.util.LinkedHashSet;
-import dev.baton.recipes.internal.statemachine.NodeFailure;
-import dev.baton.recipes.internal.queue.delivery.Item.Outcome;
-import dev.baton.recipes.internal.queue.delivery.Command.Refuse;
-import dev.baton.recipes.internal.queue.delivery.Command.Settle;
-import dev.baton.recipes.internal.queue.delivery.Command.Warn;
-import java.util.function.Supplier;
-import dev.baton.recipes.internal.queue.delivery.Command.Expire;
-import dev.baton.recipes.internal.queue.delivery.Command.Acknowledge;
-import dev.baton.recipes.internal.queue.delivery.Command.AwaitSlot;
-import dev.baton.recipes.internal.queue.delivery.Command.AcknowledgeAlone;
-import dev.baton.wire.path.ZnodePath;
-import dev.baton.recipes.internal.queue.delivery.Recipient.Handler;
-import dev.baton.recipes.internal.queue.delivery.Command.Forget;
-import java.util.Set;
-import dev.baton.recipes.internal.queue.delivery.Command.Claim;
-import dev.baton.recipes.internal.queue.delivery.Command.Wake;
+import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Failed;
+import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Lost;
 import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Taken;
-import java.time.Duration;
-import dev.baton.recipes.internal.queue.delivery.Item.State;
+import dev.baton.recipes.internal.queue.delivery.Command.Acknowledge;
+import dev.baton.recipes.internal.queue.delivery.Command.AcknowledgeAlone;
+import dev.baton.recipes.internal.queue.delivery.Command.AwaitSlot;
+import dev.baton.recipes.internal.queue.delivery.Command.Claim;
+import dev.baton.recipes.internal.queue.delivery.Command.DeadLetter;
+import dev.baton.recipes.internal.queue.delivery.Command.Expire;
+import dev.baton.recipes.internal.queue.delivery.Command.Forget;
+import dev.baton.recipes.internal.queue.delivery.Command.Prepare;
+import dev.baton.recipes.internal.queue.delivery.Command.PutBack;
+import dev.baton.recipes.internal.queue.delivery.Command.Refuse;
 import dev.baton.recipes.internal.queue.delivery.Command.Release;
+import dev.baton.recipes.internal.queue.delivery.Command.Replace;
+import dev.baton.recipes.internal.queue.delivery.Command.Retry;
+import dev.baton.recipes.internal.queue.delivery.Command.Settle;
+import dev.baton.recipes.internal.queue.delivery.Command.Start;
+import dev.baton.recipes.internal.queue.delivery.Command.Wake;
+import dev.baton.recipes.internal.queue.delivery.Command.Warn;
+import dev.baton.recipes.internal.queue.delivery.Item.Outcome;
+import dev.baton.recipes.internal.queue.delivery.Item.State;
+import dev.baton.recipes.internal.queue.delivery.Recipient.Handler;
+import dev.baton.recipes.internal.queue.delivery.WaitingLine.Turn;
+import dev.baton.recipes.internal.queue.layout.Attempts;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
+import dev.baton.wire.path.ZnodePath;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes all decisions about the items that one queue object delivers. It has no I/O, futures or clock. An input only
@@ -102,7 +103,13 @@ final class DeliveryMachine {
      * @param frameBytes the size of the largest reply
      */
     DeliveryMachine(
-            String path, String id, DeliverySettings settings, int listMax, int frameBytes, Supplier<CrashRetrySlot> slot, long nowNanos) {
+            String path,
+            String id,
+            DeliverySettings settings,
+            int listMax,
+            int frameBytes,
+            Supplier<CrashRetrySlot> slot,
+            long nowNanos) {
         this.path = path;
         this.settings = settings;
         this.listMax = Math.clamp(listMax, 1, LIST_MAX);
@@ -209,7 +216,9 @@ final class DeliveryMachine {
      * why the process is exiting, so its attempt must count.
      */
     List<Item> taken() {
-        return items.stream().filter(item -> item.recipient == application && item.state() == State.RUNNING).toList();
+        return items.stream()
+                .filter(item -> item.recipient == application && item.state() == State.RUNNING)
+                .toList();
     }
 
     /** Starts no more of a consumer's items, and returns those that have not started. */
@@ -294,7 +303,8 @@ final class DeliveryMachine {
 
     /** Reports that a list has been rejected or got no reply. Each item then finds its own outcome. */
     void notAcknowledged(Acknowledge list, NodeFailure failure) {
-        queue.line.notCreated(list.ticketPrefixes().size(), failure, /* alone= */ list.items().isEmpty());
+        queue.line.notCreated(
+                list.ticketPrefixes().size(), failure, /* alone= */ list.items().isEmpty());
         list.items().forEach(item -> settle(Outcome.ACKNOWLEDGED, new AcknowledgeAlone(item)));
     }
 
@@ -386,7 +396,8 @@ final class DeliveryMachine {
 
     private void withdrawUnwanted(Recipient recipient, Conditions now) {
         // The first item has the oldest generation.
-        while (!recipient.unstarted().isEmpty() && !now.allowsStart(recipient.unstarted().getFirst())) {
+        while (!recipient.unstarted().isEmpty()
+                && !now.allowsStart(recipient.unstarted().getFirst())) {
             withdraw(recipient.unstarted().getFirst());
             giveBack(recipient);
         }
@@ -426,17 +437,20 @@ final class DeliveryMachine {
                 withdraw(application.unstarted().getLast());
             }
         } else if (recipient.count(State.WAITING) > 0) {
-            long waitedNanos = nowNanos - recipient.unstarted().stream()
-                    .filter(item -> item.state() == State.WAITING)
-                    .findFirst()
-                    .orElseThrow()
-                    .sinceNanos;
+            long waitedNanos = nowNanos
+                    - recipient.unstarted().stream()
+                            .filter(item -> item.state() == State.WAITING)
+                            .findFirst()
+                            .orElseThrow()
+                            .sinceNanos;
             if (waitedNanos > WAIT_NANOS_MAX) {
                 giveBack(recipient);
             }
             if (waitedNanos > now.sessionTimeout().toNanos() && !now.leased()) {
-                commands.add(new Warn("lease", "cannot start a handler, because writes are too slow to renew the session lease;"
-                        + " reduce the load or raise the session timeout"));
+                commands.add(new Warn(
+                        "lease",
+                        "cannot start a handler, because writes are too slow to renew the session lease;"
+                                + " reduce the load or raise the session timeout"));
             }
             commands.add(new Wake(nowNanos + CHECK_NANOS));
         }
@@ -475,7 +489,10 @@ final class DeliveryMachine {
         long untilNanos = first.sinceNanos + Math.min(LINGER_NANOS_MAX, first.recipient.window.roundTripNanos());
         boolean lingers = nowNanos - untilNanos < 0
                 // A handler that has not returned may be waiting for its acknowledgment.
-                && finished.stream().allMatch(item -> item.handler == null && canSpareAttempt(item) && item.recipient.isAboutToFinishMore(nowNanos))
+                && finished.stream()
+                        .allMatch(item -> item.handler == null
+                                && canSpareAttempt(item)
+                                && item.recipient.isAboutToFinishMore(nowNanos))
                 && recipients.stream().allMatch(other -> other.need() == 0 || other.isAboutToFinishMore(nowNanos));
         if (lingers) {
             commands.add(new Wake(untilNanos));
@@ -491,17 +508,25 @@ final class DeliveryMachine {
             queue.awaitDueItem();
         }
         if (queue.capacity() == 0 && unmet > 0) {
-            commands.add(new Warn("capacity", "waiting before claiming more items, because the consumers hold as many as a"
-                    + " client can list; finish some of them, or raise maxFrameBytes in all clients of the queue"));
+            commands.add(
+                    new Warn(
+                            "capacity",
+                            "waiting before claiming more items, because the consumers hold as many as a"
+                                    + " client can list; finish some of them, or raise maxFrameBytes in all clients of the queue"));
         }
         // Let calls time out only if no item is free. A free item at this point is meant for another consumer, but that
         // consumer may have crashed, in which case we will get the item.
-        if (application.need() > 0 && now.current() && returning.isEmpty()
+        int expiring = Math.min(application.need(), now.expiringCalls());
+        if (expiring > 0
+                && now.current()
+                && returning.isEmpty()
                 && (now.paused() || !queue.index().hasFree() || queue.capacity() == 0)) {
             commands.add(new Expire(application.unstarted().size()));
+            unmet -= expiring;
         }
         // A claim that replaces a finished item follows its acknowledgment, so a handler holds at most four.
-        sendAcknowledgments(queue.line.adjust(unmet, finished.isEmpty() ? 0 : spareTickets(), listSize(), choosing), now);
+        sendAcknowledgments(
+                queue.line.adjust(unmet, finished.isEmpty() ? 0 : spareTickets(), listSize(), choosing), now);
         sendClaims();
     }
 
@@ -511,7 +536,9 @@ final class DeliveryMachine {
 
     /** Returns how many items the handlers will ask for soon. */
     private int spareTickets() {
-        return recipients.stream().mapToInt(one -> one.window.finishingSoon(one.unfinished(), nowNanos)).sum();
+        return recipients.stream()
+                .mapToInt(one -> one.window.finishingSoon(one.unfinished(), nowNanos))
+                .sum();
     }
 
     /**
@@ -532,8 +559,10 @@ final class DeliveryMachine {
             }
             index.setAside(item.name);
             commands.add(new AwaitSlot());
-            commands.add(new Warn("crash", "skipping " + item.name + " until this client has finished " + slot.get().item()
-                    + ", because consumers crashed on both items"));
+            commands.add(new Warn(
+                    "crash",
+                    "skipping " + item.name + " until this client has finished "
+                            + slot.get().item() + ", because consumers crashed on both items"));
             claimed(item, Lost.WITHDRAWN);
         }
     }
@@ -541,7 +570,10 @@ final class DeliveryMachine {
     /** Chooses items for the takers, and then ahead of the handlers. Returns how many more wait for their turns. */
     private int choose(Conditions now) {
         for (Turn turn : queue.reserve(need(), /* ahead= */ false)) {
-            Recipient next = recipients.stream().filter(one -> one.need() > 0).findFirst().orElseThrow();
+            Recipient next = recipients.stream()
+                    .filter(one -> one.need() > 0)
+                    .findFirst()
+                    .orElseThrow();
             recipients.addLast(next);
             add(new Item(turn, queue.index(), now.generation(), next, /* ahead= */ false, nowNanos), now);
         }
@@ -551,7 +583,8 @@ final class DeliveryMachine {
             int room = consumer.room(nowNanos);
             int wanted = room <= 0 ? 0 : Math.min(room, backlog(unmet, now));
             List<Turn> turns = queue.reserve(need > 0 ? 0 : wanted, /* ahead= */ true);
-            turns.forEach(turn -> add(new Item(turn, queue.index(), now.generation(), consumer, /* ahead= */ true, nowNanos), now));
+            turns.forEach(turn ->
+                    add(new Item(turn, queue.index(), now.generation(), consumer, /* ahead= */ true, nowNanos), now));
             unmet += wanted - turns.size();
         }
         return unmet;
@@ -561,7 +594,8 @@ final class DeliveryMachine {
     private int backlog(int takers, Conditions now) {
         // In another order, a new item would have to overtake those that were claimed ahead. And an item that may
         // crash the process again should take no others with it.
-        boolean allowed = settings.byArrival() && settings.maxAttempts() > 1 && slot.get().item() == null;
+        boolean allowed =
+                settings.byArrival() && settings.maxAttempts() > 1 && slot.get().item() == null;
         return allowed && now.allowsClaims() && returning.isEmpty() ? queue.backlog(takers) : 0;
     }
 
@@ -575,10 +609,8 @@ final class DeliveryMachine {
         item.recipient.expect(item);
         if (item.repeated || !now.hasParents()) {
             item.enter(State.PREPARING, nowNanos);
-            commands.add(new Prepare(item));
-        } else {
-            chosen.add(item);
         }
+        chosen.add(item);
     }
 
     private void sendAcknowledgments(List<String> ticketPrefixes, Conditions now) {
@@ -604,7 +636,9 @@ final class DeliveryMachine {
     private void sendClaims() {
         List<Item> list = null;
         for (Item item : chosen) {
-            if (item.state() == State.CHOSEN) {
+            if (item.state() == State.PREPARING) {
+                commands.add(new Prepare(item));
+            } else if (item.state() == State.CHOSEN) {
                 // The claim of a repeated item carries its last error, and is the likeliest to meet a rival.
                 boolean alone = item.repeated || item.rejected;
                 if (list == null || alone || list.size() == listSize()) {

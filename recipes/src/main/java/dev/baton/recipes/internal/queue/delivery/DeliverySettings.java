@@ -1,6 +1,7 @@
 package dev.baton.recipes.internal.queue.delivery;
-import java.util.Comparator;
+
 import dev.baton.recipes.internal.node.RetryBackoff;
+import java.util.Comparator;
 
 /**
  * The options of a queue, as far as they concern the delivery.

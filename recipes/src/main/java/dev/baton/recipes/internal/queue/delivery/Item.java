@@ -1,9 +1,9 @@
 package dev.baton.recipes.internal.queue.delivery;
+
 import dev.baton.recipes.internal.queue.layout.Attempts;
 import dev.baton.recipes.internal.queue.layout.ItemNote;
-import dev.baton.recipes.internal.queue.delivery.Recipient.Handler;
-import org.jspecify.annotations.Nullable;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One delivery of an item, from its choice to the end of its claim. Only the {@link DeliveryMachine} changes it. */
 final class Item {

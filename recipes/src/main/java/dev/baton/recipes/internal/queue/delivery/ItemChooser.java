@@ -1,14 +1,15 @@
 package dev.baton.recipes.internal.queue.delivery;
-import java.util.function.Consumer;
-import java.util.ArrayList;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
-import dev.baton.recipes.internal.queue.delivery.Command.Warn;
+
 import dev.baton.recipes.internal.queue.delivery.Command.CheckClock;
-import java.util.concurrent.TimeUnit;
-import dev.baton.recipes.internal.queue.delivery.WaitingLine.Turn;
 import dev.baton.recipes.internal.queue.delivery.Command.Wake;
+import dev.baton.recipes.internal.queue.delivery.Command.Warn;
+import dev.baton.recipes.internal.queue.delivery.WaitingLine.Turn;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The {@link DeliveryMachine}'s picture of the queue. Its {@link QueueIndex} tells which items are free, and its
@@ -91,7 +92,8 @@ final class ItemChooser {
     List<Turn> reserve(int count, boolean ahead) {
         List<Turn> turns = new ArrayList<>();
         while (turns.size() < count) {
-            List<Turn> next = line.nextTurns(count - turns.size(), capacity(), item -> !ahead || !index.hasAttempts(item));
+            List<Turn> next =
+                    line.nextTurns(count - turns.size(), capacity(), item -> !ahead || !index.hasAttempts(item));
             if (next.isEmpty()) {
                 break;
             }
@@ -107,7 +109,9 @@ final class ItemChooser {
     /** Returns how many first attempts are left after the given takers and all other clients' tickets. */
     int backlog(int takers) {
         String first = index.firstFree();
-        return first == null || index.hasAttempts(first) ? 0 : Math.max(0, index.free().size() - takers - line.rivals());
+        return first == null || index.hasAttempts(first)
+                ? 0
+                : Math.max(0, index.free().size() - takers - line.rivals());
     }
 
     /** Asks for a decision when the next item is due. */
@@ -129,8 +133,10 @@ final class ItemChooser {
         long triedMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - item.chosenNanos);
         Duration waited = Duration.ofMillis(nowMillis - index.block(item.name, nowMillis - triedMillis));
         if (waited.compareTo(BLOCKED_WARNING_AGE) >= 0) {
-            commands.accept(new Warn("blocked", "the item " + item.name + " has been waiting for " + waited.toSeconds()
-                    + "s and will be tried again: " + reason + "; waitingItems=" + index.blockedCount()));
+            commands.accept(new Warn(
+                    "blocked",
+                    "the item " + item.name + " has been waiting for " + waited.toSeconds()
+                            + "s and will be tried again: " + reason + "; waitingItems=" + index.blockedCount()));
         }
         return BLOCKED_DELAY.plus(BLOCKED_DELAY_PER_ITEM.multipliedBy(index.blockedCount()));
     }

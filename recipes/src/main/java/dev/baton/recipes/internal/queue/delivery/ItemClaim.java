@@ -1,12 +1,6 @@
 package dev.baton.recipes.internal.queue.delivery;
-import dev.baton.recipes.internal.queue.layout.Attempts;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
-import dev.baton.recipes.internal.queue.layout.ItemCodec;
-import dev.baton.recipes.internal.queue.layout.ItemNote;
-import java.io.IOException;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.CreateOptions;
 import dev.baton.client.NodeData;
 import dev.baton.client.Transaction;
 import dev.baton.client.TransactionResult;
@@ -15,24 +9,26 @@ import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.ServerErrorException;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.RejectedDeletion;
 import dev.baton.recipes.internal.node.Requests;
-import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Failed;
 import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Lost;
 import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Taken;
+import dev.baton.recipes.internal.queue.layout.Attempts;
+import dev.baton.recipes.internal.queue.layout.ItemCodec;
+import dev.baton.recipes.internal.queue.layout.ItemNote;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.wire.path.ZnodePath;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,7 +170,8 @@ public final class ItemClaim {
                     Throwable error = CallbackFuture.unwrapped(wrapped);
                     return Failures.isOutcomeUnknown(error)
                             ? undoIfApplied(error)
-                            : CompletableFuture.completedFuture(alone || Failed.isTransient(error) ? rejected(error) : Lost.LIST_REJECTED);
+                            : CompletableFuture.completedFuture(
+                                    alone || Failed.isTransient(error) ? rejected(error) : Lost.LIST_REJECTED);
                 });
     }
 
@@ -188,7 +185,8 @@ public final class ItemClaim {
             content = ItemCodec.decode(taken.data());
             return taken;
         } catch (IOException e) {
-            QueueLayout.LOG.warn("skipping a queue znode that is not a valid item path={} name={}", layout.path, item.name, e);
+            QueueLayout.LOG.warn(
+                    "skipping a queue znode that is not a valid item path={} name={}", layout.path, item.name, e);
             return Lost.MALFORMED;
         }
     }
@@ -267,8 +265,7 @@ public final class ItemClaim {
             ItemNote note = new ItemNote(item.name, item.incarnation, dueMillis, yielders);
             delay = delay.create(layout.pathOf(note), new byte[0]);
         }
-        return new Settlement(delay.setData(attemptsPath, last.encode()), delay, /* keepsItem= */ true)
-                .start();
+        return new Settlement(delay.setData(attemptsPath, last.encode()), delay, /* keepsItem= */ true).start();
     }
 
     /** Makes the item a dead letter without moving it. */
@@ -302,7 +299,8 @@ public final class ItemClaim {
         }
 
         CompletableFuture<Void> start() {
-            return Requests.retry(client, SETTLE_TIMEOUT, () -> mayBeHeld().thenCompose(held -> held ? send() : lost()));
+            return Requests.retry(
+                    client, SETTLE_TIMEOUT, () -> mayBeHeld().thenCompose(held -> held ? send() : lost()));
         }
 
         private CompletableFuture<Boolean> mayBeHeld() {
@@ -321,7 +319,9 @@ public final class ItemClaim {
         }
 
         private CompletableFuture<Void> send() {
-            return commit(whole, essential).thenRun(() -> {}).exceptionallyCompose(error -> failed(CallbackFuture.unwrapped(error)));
+            return commit(whole, essential)
+                    .thenRun(() -> {})
+                    .exceptionallyCompose(error -> failed(CallbackFuture.unwrapped(error)));
         }
 
         private CompletableFuture<Void> failed(Throwable error) {
@@ -349,16 +349,16 @@ public final class ItemClaim {
 
     /** Returns the failure of a settlement whose claim is gone. */
     CompletableFuture<Void> lost() {
-            ErrorContext context = Failures.context("process item", itemPath, client);
-            return CompletableFuture.failedFuture(
-                    outcomeUnknown
-                            ? new LockLostException(
-                                    context,
-                                    "the reply was lost and the claim is gone, so the item will be redelivered unless"
-                                            + " the request was applied",
-                                    Applied.UNKNOWN,
-                                    null)
-                            : new LockLostException(context, "the claim was deleted, so the item will be redelivered"));
+        ErrorContext context = Failures.context("process item", itemPath, client);
+        return CompletableFuture.failedFuture(
+                outcomeUnknown
+                        ? new LockLostException(
+                                context,
+                                "the reply was lost and the claim is gone, so the item will be redelivered unless"
+                                        + " the request was applied",
+                                Applied.UNKNOWN,
+                                null)
+                        : new LockLostException(context, "the claim was deleted, so the item will be redelivered"));
     }
 
     /**

@@ -1,46 +1,47 @@
 package dev.baton.recipes.internal.queue.delivery;
+
+import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
-import dev.baton.recipes.internal.queue.layout.Attempts;
+import dev.baton.client.Transaction;
+import dev.baton.client.TransactionResult;
+import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.ExponentialBackoff;
+import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.Futures;
+import dev.baton.data.CreateMode;
+import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Failed;
-import java.util.HashMap;
+import dev.baton.recipes.internal.queue.delivery.Command.Acknowledge;
+import dev.baton.recipes.internal.queue.delivery.Command.AcknowledgeAlone;
+import dev.baton.recipes.internal.queue.delivery.Command.Claim;
+import dev.baton.recipes.internal.queue.delivery.Command.DeadLetter;
+import dev.baton.recipes.internal.queue.delivery.Command.DeleteTicket;
+import dev.baton.recipes.internal.queue.delivery.Command.FindTickets;
+import dev.baton.recipes.internal.queue.delivery.Command.Forget;
+import dev.baton.recipes.internal.queue.delivery.Command.Prepare;
+import dev.baton.recipes.internal.queue.delivery.Command.PutBack;
+import dev.baton.recipes.internal.queue.delivery.Command.Release;
+import dev.baton.recipes.internal.queue.delivery.Command.Replace;
+import dev.baton.recipes.internal.queue.delivery.Command.Request;
+import dev.baton.recipes.internal.queue.delivery.Command.Retry;
+import dev.baton.recipes.internal.queue.delivery.Command.Settle;
+import dev.baton.recipes.internal.queue.layout.Attempts;
 import dev.baton.recipes.internal.queue.layout.QueueClock;
 import dev.baton.recipes.internal.queue.layout.QueueLayout;
-import dev.baton.recipes.internal.queue.delivery.Command.DeadLetter;
-import java.util.concurrent.CompletableFuture;
-import dev.baton.recipes.internal.queue.delivery.Command.Replace;
-import dev.baton.client.internal.CallbackFuture;
-import dev.baton.data.CreateMode;
-import dev.baton.recipes.internal.node.Requests;
-import dev.baton.recipes.internal.queue.delivery.Command.Request;
-import dev.baton.client.internal.ExponentialBackoff;
-import dev.baton.recipes.internal.queue.delivery.Command.Retry;
-import dev.baton.client.internal.Futures;
-import java.util.UUID;
-import dev.baton.client.BatonClient;
-import dev.baton.recipes.internal.queue.delivery.Command.DeleteTicket;
-import dev.baton.client.Transaction;
-import java.util.stream.Stream;
-import dev.baton.recipes.internal.queue.delivery.Command.Prepare;
-import dev.baton.recipes.internal.queue.delivery.Command.FindTickets;
-import dev.baton.recipes.internal.queue.delivery.Command.PutBack;
-import dev.baton.client.internal.FailureLog;
-import java.util.stream.IntStream;
-import dev.baton.recipes.internal.queue.delivery.Command.Settle;
-import java.util.Map;
-import java.util.function.Supplier;
-import dev.baton.recipes.internal.node.Failures;
-import dev.baton.recipes.internal.queue.delivery.Command.Acknowledge;
-import dev.baton.recipes.LockLostException;
-import dev.baton.recipes.internal.queue.delivery.Command.AcknowledgeAlone;
-import dev.baton.client.error.NoNodeException;
 import dev.baton.wire.path.ZnodePath;
-import java.util.Optional;
-import dev.baton.recipes.internal.queue.delivery.Command.Forget;
-import dev.baton.client.TransactionResult;
-import dev.baton.recipes.internal.queue.delivery.Command.Claim;
 import java.time.Duration;
-import dev.baton.recipes.internal.queue.delivery.Command.Release;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Sends the requests that the {@link DeliveryMachine} has decided on, and passes their replies back to it. Each
@@ -100,12 +101,14 @@ final class ItemRequests {
     void send(Request request) {
         switch (request) {
             case Prepare(Item item) -> prepare(item);
-            case Claim(List<Item> items) -> claim(items.stream().map(this::claimOf).toList());
+            case Claim(List<Item> items) ->
+                claim(items.stream().map(this::claimOf).toList());
             case Acknowledge list -> acknowledge(list);
             case Settle settlement -> settle(settlement);
             case Release(Item item, boolean countsAttempt) ->
                 claimOf(item).remove(countsAttempt).thenRun(() -> input.get().released(item));
-            case Forget(Item item) -> Optional.ofNullable(claims.remove(item)).ifPresent(claim -> claim.settled.complete(null));
+            case Forget(Item item) ->
+                Optional.ofNullable(claims.remove(item)).ifPresent(claim -> claim.settled.complete(null));
             case DeleteTicket(String name) -> deleteTicket(name);
             case FindTickets _ -> findTickets();
         }
@@ -163,7 +166,9 @@ final class ItemRequests {
     private void acknowledge(Acknowledge list) {
         Transaction all = joined(Stream.concat(
                         list.items().stream().map(item -> claimOf(item).acknowledgment()),
-                        list.ticketPrefixes().stream().map(prefix -> client.transaction().create(layout.ticketPath(prefix), new byte[0], TICKET)))
+                        list.ticketPrefixes().stream()
+                                .map(prefix ->
+                                        client.transaction().create(layout.ticketPath(prefix), new byte[0], TICKET)))
                 .toList());
         CompletableFuture<TransactionResult> committed = list.items().isEmpty()
                 ? layout.ensureParents().thenCompose(done -> all.commitAsync())
@@ -173,7 +178,8 @@ final class ItemRequests {
                 notAcknowledged(list, CallbackFuture.unwrapped(error));
                 return;
             }
-            List<String> tickets = IntStream.range(all.size() - list.ticketPrefixes().size(), all.size())
+            List<String> tickets = IntStream.range(
+                            all.size() - list.ticketPrefixes().size(), all.size())
                     .mapToObj(ticket -> ZnodePath.name(result.created(ticket).path()))
                     .toList();
             input.get().acknowledged(list, tickets);
@@ -183,7 +189,9 @@ final class ItemRequests {
     private void notAcknowledged(Acknowledge list, Throwable error) {
         if (Failures.isOutcomeUnknown(error)) {
             list.items().forEach(item -> claimOf(item).replyLost());
-            input.get().replyLost(Math.max(list.items().size(), list.ticketPrefixes().size()));
+            input.get()
+                    .replyLost(
+                            Math.max(list.items().size(), list.ticketPrefixes().size()));
         }
         if (list.items().isEmpty() && error instanceof NoNodeException) {
             layout.parentIsMissing();
@@ -196,16 +204,17 @@ final class ItemRequests {
 
     private void settle(Settle settlement) {
         ItemClaim claim = claimOf(settlement.item());
-        var unused = Futures.futureOf(() -> start(settlement, claim).thenRun(() -> {})).whenComplete((done, wrapped) -> {
-            Failed failed = null;
-            if (wrapped != null) {
-                Throwable error = claim.settlementError(CallbackFuture.unwrapped(wrapped));
-                boolean passing = error instanceof LockLostException || Failed.isTransient(error);
-                failed = new Failed(error, /* retry= */ passing, /* defer= */ !passing);
-                claim.settled.completeExceptionally(error);
-            }
-            input.get().settled(claim.item, failed);
-        });
+        var unused = Futures.futureOf(() -> start(settlement, claim).thenRun(() -> {}))
+                .whenComplete((done, wrapped) -> {
+                    Failed failed = null;
+                    if (wrapped != null) {
+                        Throwable error = claim.settlementError(CallbackFuture.unwrapped(wrapped));
+                        boolean passing = error instanceof LockLostException || Failed.isTransient(error);
+                        failed = new Failed(error, /* retry= */ passing, /* defer= */ !passing);
+                        claim.settled.completeExceptionally(error);
+                    }
+                    input.get().settled(claim.item, failed);
+                });
     }
 
     private CompletableFuture<?> start(Settle settlement, ItemClaim claim) {
@@ -219,14 +228,18 @@ final class ItemRequests {
             }
             // Without the jitter, the items would be tried in a fixed rhythm, which could always favor the same one.
             case PutBack(Item item, Duration delayMax) ->
-                claim.retryAt(clock.dueMillisAfter(ExponentialBackoff.randomized(delayMax)), item.earlierYielders(), item.before);
+                claim.retryAt(
+                        clock.dueMillisAfter(ExponentialBackoff.randomized(delayMax)),
+                        item.earlierYielders(),
+                        item.before);
         };
     }
 
     // ---- tickets ----
 
     private void deleteTicket(String name) {
-        var unused = Requests.retry(client, ItemClaim.CLEANUP_TIMEOUT, () -> client.deleteAsync(layout.ticketPath(name)))
+        var unused = Requests.retry(
+                        client, ItemClaim.CLEANUP_TIMEOUT, () -> client.deleteAsync(layout.ticketPath(name)))
                 .whenComplete((done, error) -> {
                     if (error != null && !(error instanceof NoNodeException)) {
                         ticketFailures.failed(

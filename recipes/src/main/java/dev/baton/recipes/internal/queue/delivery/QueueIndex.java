@@ -1,8 +1,8 @@
 package dev.baton.recipes.internal.queue.delivery;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
-import dev.baton.recipes.internal.queue.layout.ItemNote;
 
 import dev.baton.recipes.internal.node.RetryBackoff;
+import dev.baton.recipes.internal.queue.layout.ItemNote;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

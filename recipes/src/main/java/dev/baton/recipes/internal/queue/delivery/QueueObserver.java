@@ -1,20 +1,21 @@
 package dev.baton.recipes.internal.queue.delivery;
-import java.util.function.Consumer;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.NodeChildren;
+import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.recipe.RecipeContext;
+import dev.baton.client.internal.recipe.RecipeContext.Timer;
+import dev.baton.recipes.internal.queue.layout.ItemNote;
 import dev.baton.recipes.internal.queue.layout.QueueClock;
 import dev.baton.recipes.internal.queue.layout.QueueLayout;
-import java.util.concurrent.CompletableFuture;
-import java.util.Comparator;
-import dev.baton.client.internal.recipe.RecipeContext.Timer;
-import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.wire.path.ZnodePath;
-import java.util.Optional;
-import dev.baton.client.BatonClient;
-import dev.baton.recipes.internal.queue.layout.ItemNote;
-import dev.baton.client.internal.recipe.RecipeContext;
-import dev.baton.client.NodeChildren;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Turns a work queue's listings and watch events into inputs of the {@link DeliveryMachine}, and deletes the notes of

@@ -1,5 +1,4 @@
 package dev.baton.recipes.internal.queue.delivery;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.event.ConnectionState;
@@ -7,17 +6,17 @@ import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.FailureLog;
-import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.client.internal.recipe.RecipeContext.Timer;
 import dev.baton.data.AddWatchMode;
 import dev.baton.data.WatchEventType;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
-import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Failed;
 import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Lost;
 import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Taken;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,12 +1,13 @@
 package dev.baton.recipes.internal.queue.delivery;
-import org.jspecify.annotations.Nullable;
-import java.util.LinkedHashSet;
-import java.util.Collections;
-import java.util.ArrayDeque;
-import java.util.SequencedSet;
-import java.util.Arrays;
-import java.util.Deque;
+
 import dev.baton.recipes.internal.queue.delivery.Item.State;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Those who get the items: the handlers of one consumer, or the application's calls of {@code take} and {@code poll}.
@@ -18,10 +19,12 @@ final class Recipient {
         final Recipient recipient;
 
         /** The item that it is working on, or whose release or failure it waits for. */
-        @Nullable Item item;
+        @Nullable
+        Item item;
 
         /** The item whose acknowledgment must have ended before the next one starts. */
-        @Nullable Item awaited;
+        @Nullable
+        Item awaited;
 
         boolean working;
         long startedNanos;

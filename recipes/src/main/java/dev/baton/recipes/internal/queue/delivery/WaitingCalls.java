@@ -124,6 +124,10 @@ public final class WaitingCalls<R, C extends WaitingCalls.Call<R>> {
         return waiting.size();
     }
 
+    int expiring() {
+        return expiring.size();
+    }
+
     /** Removes the oldest call, so that it can claim an item. */
     public C dequeue() {
         return Objects.requireNonNull(waiting.pollFirst());

@@ -1,25 +1,19 @@
 package dev.baton.recipes.internal.queue.delivery;
-import java.util.function.Consumer;
-import dev.baton.recipes.internal.queue.layout.QueueLayout;
+
 import dev.baton.recipes.internal.queue.delivery.Command.DeleteTicket;
 import dev.baton.recipes.internal.queue.delivery.Command.FindTickets;
 import dev.baton.recipes.internal.queue.delivery.Command.Wake;
-import java.util.Iterator;
-
-import dev.baton.client.error.NoNodeException;
-import dev.baton.client.internal.CallbackFuture;
-import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.queue.layout.QueueLayout;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -248,7 +242,8 @@ final class WaitingLine {
         List<Ticket> unpaired = new ArrayList<>(tickets.values());
         unpaired.removeIf(ticket -> !ticket.isIdle() && !ticket.isRival());
         int places = (int) unpaired.stream().filter(Ticket::isIdle).count();
-        int wanted = isInFuture(claimEventsUntil) ? 0 : places > 0 ? Math.min(calls, places) : turnsWithoutTickets(calls);
+        int wanted =
+                isInFuture(claimEventsUntil) ? 0 : places > 0 ? Math.min(calls, places) : turnsWithoutTickets(calls);
         List<Turn> turns = new ArrayList<>();
         Iterator<String> free = index.get().free().iterator();
         for (int seen = 0; turns.size() < wanted && seen < reach && free.hasNext(); seen++) {
@@ -330,14 +325,21 @@ final class WaitingLine {
         } else if (isInFuture(claimEventsUntil)) {
             wakeAt(claimEventsUntil);
         } else {
-            watchTurn(tickets.values().stream().filter(Ticket::isRival).findFirst().orElse(null), index.get().firstFree());
+            watchTurn(
+                    tickets.values().stream()
+                            .filter(Ticket::isRival)
+                            .findFirst()
+                            .orElse(null),
+                    index.get().firstFree());
         }
         int missing = current ? Math.min(calls + spares, OWN_TICKETS_MAX) - idle.size() - creating : 0;
         if (missing > 0 && isInFuture(disabledUntil)) {
             wakeAt(disabledUntil);
             return List.of();
         }
-        List<String> prefixes = Stream.generate(this::nextPrefix).limit(Math.clamp(missing, 0, newMax)).toList();
+        List<String> prefixes = Stream.generate(this::nextPrefix)
+                .limit(Math.clamp(missing, 0, newMax))
+                .toList();
         creating += prefixes.size();
         return prefixes;
     }
@@ -387,7 +389,9 @@ final class WaitingLine {
         creating -= count;
         // A conflict means that the parent is missing. It is recreated, so that needs no pause.
         if (alone && failure != NodeFailure.CONFLICT) {
-            disabledUntil = now + Duration.ofSeconds(failure == NodeFailure.REFUSED ? 60 : 1).toNanos();
+            disabledUntil = now
+                    + Duration.ofSeconds(failure == NodeFailure.REFUSED ? 60 : 1)
+                            .toNanos();
         }
         if (count > 0 && failure == NodeFailure.OUTCOME_UNKNOWN) {
             commands.accept(new FindTickets()); // so that they are used or deleted, and do not block the line

@@ -1,7 +1,6 @@
 package dev.baton.recipes.internal.queue.layout;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.node.ClockCheck;

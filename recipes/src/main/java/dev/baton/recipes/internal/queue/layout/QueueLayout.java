@@ -1,7 +1,4 @@
 package dev.baton.recipes.internal.queue.layout;
-import dev.baton.data.CreateMode;
-import java.util.concurrent.Future;
-import dev.baton.client.internal.SafeLogger;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
@@ -11,8 +8,10 @@ import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.Acl;
+import dev.baton.data.CreateMode;
 import dev.baton.recipes.internal.node.Batches;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
@@ -25,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

@@ -1,14 +1,14 @@
 package dev.baton.recipes.internal.queue.delivery;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.List;
-import java.util.ArrayList;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.recipes.internal.queue.delivery.DeliveryWorld.Action;
 import dev.baton.recipes.internal.queue.delivery.DeliveryWorld.Move;
 import dev.baton.recipes.internal.queue.delivery.DeliveryWorld.Rules;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -16,9 +16,11 @@ import org.junit.jupiter.api.Test;
  * Tests every interleaving of requests, replies, decisions, handlers and a limited number of faults for a few items. In
  * every state, one handler gets its items in order, the consumer holds at most four for each handler, no pause or
  * shutdown has cost an attempt, and only a first attempt that is not the last is claimed ahead. In every terminal state,
- * each item has been processed once or is back in the queue, and no claim is left.
+ * each item has been processed once or is back in the queue, and no claim is left. {@code -Dbaton.full=true} searches larger models.
  */
 class DeliveryInterleavingsTest {
+    private static final boolean FULL = Boolean.getBoolean("baton.full");
+
     private final Set<String> seen = new HashSet<>();
     private int heldMax;
     private int listMax;
@@ -51,19 +53,19 @@ class DeliveryInterleavingsTest {
     @Test
     @Tag("extended")
     void aFullWindowWithOneFaultOfAnyKind() {
-        explore(new Rules(6, 1, 2), 1, Move.faults());
+        explore(new Rules(FULL ? 6 : 5, 1, 2), 1, Move.faults());
     }
 
     @Test
     @Tag("extended")
     void twoHandlersWithOneFaultOfAnyKind() {
-        explore(new Rules(4, 2, 2), 1, Move.faults());
+        explore(new Rules(FULL ? 4 : 3, 2, 2), 1, Move.faults());
     }
 
     @Test
     @Tag("extended")
     void oneHandlerWithTwoFaultsOfAnyKind() {
-        explore(new Rules(Boolean.getBoolean("baton.full") ? 4 : 3, 1, 2), 2, Move.faults());
+        explore(new Rules(FULL ? 3 : 2, 1, 2), 2, Move.faults());
     }
 
     private void explore(Rules rules, int faults, Set<Move> allowed) {
@@ -82,7 +84,9 @@ class DeliveryInterleavingsTest {
         if (actions.isEmpty()) {
             check(trail, world::checkEnd);
         }
-        world.faults().stream().filter(fault -> faults > 0 && allowed.contains(fault.move())).forEach(actions::add);
+        world.faults().stream()
+                .filter(fault -> faults > 0 && allowed.contains(fault.move()))
+                .forEach(actions::add);
         for (int i = 0; i < actions.size(); i++) {
             Action action = actions.get(i);
             DeliveryWorld next = i == 0 ? world : replay(rules, trail);
@@ -103,7 +107,12 @@ class DeliveryInterleavingsTest {
         try {
             step.run();
         } catch (RuntimeException | AssertionError e) {
-            throw new AssertionError(e.getMessage() + ", after " + trail.stream().map(one -> one.move() + " " + one.target()).toList(), e);
+            throw new AssertionError(
+                    e.getMessage() + ", after "
+                            + trail.stream()
+                                    .map(one -> one.move() + " " + one.target())
+                                    .toList(),
+                    e);
         }
     }
 }

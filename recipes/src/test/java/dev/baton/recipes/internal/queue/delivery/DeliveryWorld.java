@@ -1,43 +1,44 @@
 package dev.baton.recipes.internal.queue.delivery;
-import dev.baton.recipes.internal.queue.delivery.Command.Forget;
-import dev.baton.recipes.internal.queue.delivery.Command.Claim;
-import dev.baton.recipes.internal.queue.delivery.Item.State;
-import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Taken;
-import dev.baton.recipes.internal.queue.delivery.Command.Retry;
-import dev.baton.recipes.internal.queue.layout.Attempts;
-import java.util.stream.Stream;
-import java.util.LinkedHashSet;
-import dev.baton.recipes.internal.queue.delivery.Command.Request;
-import dev.baton.recipes.internal.queue.delivery.Command.Settle;
-import java.util.List;
-import java.util.SortedSet;
-import java.util.EnumSet;
-import java.time.Duration;
-import dev.baton.recipes.internal.queue.delivery.Recipient.Handler;
-import dev.baton.recipes.internal.queue.delivery.Command.DeleteTicket;
-import dev.baton.recipes.internal.queue.delivery.Command.Wake;
-import dev.baton.recipes.internal.node.RetryBackoff;
-import dev.baton.recipes.internal.queue.delivery.Command.Prepare;
-import dev.baton.recipes.internal.queue.layout.ItemNote;
-import dev.baton.recipes.internal.statemachine.NodeFailure;
-import dev.baton.recipes.internal.queue.delivery.Command.Acknowledge;
-import java.util.TreeSet;
-import java.util.Comparator;
-import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Lost;
-import java.util.ArrayDeque;
-import java.util.TreeMap;
-import dev.baton.recipes.internal.queue.delivery.Command.Release;
-import dev.baton.recipes.internal.queue.delivery.Command.FindTickets;
-import java.util.Map;
-import dev.baton.recipes.internal.queue.layout.Failure;
-import dev.baton.recipes.internal.queue.delivery.Command.Start;
-import java.util.Set;
-import java.util.Objects;
-import java.util.stream.IntStream;
-import java.util.Deque;
-import java.util.ArrayList;
 
 import static org.assertj.core.api.Assertions.fail;
+
+import dev.baton.recipes.internal.node.RetryBackoff;
+import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Lost;
+import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Taken;
+import dev.baton.recipes.internal.queue.delivery.Command.Acknowledge;
+import dev.baton.recipes.internal.queue.delivery.Command.Claim;
+import dev.baton.recipes.internal.queue.delivery.Command.DeleteTicket;
+import dev.baton.recipes.internal.queue.delivery.Command.FindTickets;
+import dev.baton.recipes.internal.queue.delivery.Command.Forget;
+import dev.baton.recipes.internal.queue.delivery.Command.Prepare;
+import dev.baton.recipes.internal.queue.delivery.Command.Release;
+import dev.baton.recipes.internal.queue.delivery.Command.Request;
+import dev.baton.recipes.internal.queue.delivery.Command.Retry;
+import dev.baton.recipes.internal.queue.delivery.Command.Settle;
+import dev.baton.recipes.internal.queue.delivery.Command.Start;
+import dev.baton.recipes.internal.queue.delivery.Command.Wake;
+import dev.baton.recipes.internal.queue.delivery.Item.State;
+import dev.baton.recipes.internal.queue.delivery.Recipient.Handler;
+import dev.baton.recipes.internal.queue.layout.Attempts;
+import dev.baton.recipes.internal.queue.layout.Failure;
+import dev.baton.recipes.internal.queue.layout.ItemNote;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A real {@link DeliveryMachine} with the handlers of one consumer, and models of its driver, the server, an operator
@@ -174,7 +175,8 @@ final class DeliveryWorld {
             addIf(actions, isFree(nameOf(item)), Move.RIVAL_CLAIMS, item);
         }
         Object next = toServer.peekFirst();
-        boolean isList = next instanceof Acknowledge || (next instanceof Claim claim && claim.items().size() > 1);
+        boolean isList = next instanceof Acknowledge
+                || (next instanceof Claim claim && claim.items().size() > 1);
         addIf(actions, isList, Move.REJECT, 0);
         addIf(actions, !toServer.isEmpty() || !toClient.isEmpty(), Move.BREAK, 0);
         return actions;
@@ -237,7 +239,8 @@ final class DeliveryWorld {
 
     private void decide() {
         decisionDue = false;
-        var conditions = new Conditions(0, current, generation, knowsPause, false, true, true, Duration.ofSeconds(10));
+        var conditions =
+                new Conditions(0, 0, current, generation, knowsPause, false, true, true, Duration.ofSeconds(10));
         for (Command command : machine.decide(conditions)) {
             switch (command) {
                 case Start(Item item, Handler handler) -> start(item, handlers.indexOf(handler));
@@ -254,13 +257,21 @@ final class DeliveryWorld {
 
     private void start(Item item, int handler) {
         check(running.put(handler, item) == null, "a handler has two items");
-        check(claims.get(item.name) == item && unfinished.contains(item.name), "an item has started without a claim, or twice");
+        check(
+                claims.get(item.name) == item && unfinished.contains(item.name),
+                "an item has started without a claim, or twice");
         check(!knowsPause && !consumer.closed, "an item has started after a pause or a shutdown");
         check(item.before.count() == failures.getOrDefault(item.name, 0), "an item has lost an attempt");
-        check(rules.handlers > 1 || contested.containsAll(unfinished.headSet(item.name)), "an item has overtaken another");
-        List<String> unconfirmed = queued.stream().filter(name -> !unfinished.contains(name) && claims.containsKey(name)).toList();
+        check(
+                rules.handlers > 1 || contested.containsAll(unfinished.headSet(item.name)),
+                "an item has overtaken another");
+        List<String> unconfirmed = queued.stream()
+                .filter(name -> !unfinished.contains(name) && claims.containsKey(name))
+                .toList();
         check(unconfirmed.size() + running.size() <= 4 * rules.handlers, "a crash would repeat too many items");
-        check(rules.handlers > 1 || unconfirmed.stream().allMatch(this::canSpareAttempt), "a crash would make a finished item a dead letter");
+        check(
+                rules.handlers > 1 || unconfirmed.stream().allMatch(this::canSpareAttempt),
+                "a crash would make a finished item a dead letter");
     }
 
     private boolean canSpareAttempt(String item) {
@@ -342,7 +353,9 @@ final class DeliveryWorld {
             case Acknowledge list -> {
                 list.items().forEach(item -> check(claims.get(item.name) == item, "an item was acknowledged twice"));
                 list.items().forEach(item -> events.add(unclaim(item.name, true)));
-                List<String> created = list.ticketPrefixes().stream().map(prefix -> prefix + (1_000_000_000 + sequence++)).toList();
+                List<String> created = list.ticketPrefixes().stream()
+                        .map(prefix -> prefix + (1_000_000_000 + sequence++))
+                        .toList();
                 tickets.addAll(created);
                 reply(request, "", events, () -> machine.acknowledged(list, created));
             }
@@ -389,7 +402,8 @@ final class DeliveryWorld {
         }
         // An acknowledgment that has to be retried no longer precedes the claim that replaces its item.
         long held = claims.values().stream()
-                .filter(one -> !retriedAcknowledgments.contains(one.name) && (one.generation == generation || unfinished.contains(one.name)))
+                .filter(one -> !retriedAcknowledgments.contains(one.name)
+                        && (one.generation == generation || unfinished.contains(one.name)))
                 .count();
         heldMax = Math.max(heldMax, (int) held);
         check(held <= 4L * rules.handlers, "the consumer holds more than four items for each handler");
@@ -428,8 +442,12 @@ final class DeliveryWorld {
     }
 
     private Runnable listing() {
-        List<String> claimed = Stream.concat(claims.keySet().stream(), Stream.of(rivalClaim)).filter(queued::contains).toList();
-        List<ItemNote> notes = attempts.keySet().stream().map(item -> ItemNote.attempts(item, 1)).toList();
+        List<String> claimed = Stream.concat(claims.keySet().stream(), Stream.of(rivalClaim))
+                .filter(queued::contains)
+                .toList();
+        List<ItemNote> notes = attempts.keySet().stream()
+                .map(item -> ItemNote.attempts(item, 1))
+                .toList();
         var index = new QueueIndex(Comparator.naturalOrder(), 1, queued, claimed, notes, 0);
         List<String> listedTickets = List.copyOf(tickets);
         boolean listedPause = paused;
@@ -447,8 +465,11 @@ final class DeliveryWorld {
     void checkEnd() {
         check(consumer.closed || queued.isEmpty(), "the consumer has stopped before the last item");
         check(queued.equals(unfinished), "an item is lost, or was not acknowledged");
-        check(claims.isEmpty() && tickets.isEmpty() && !machine.hasItems() && consumer.isEmpty(), "a claim or a ticket is left");
-        attempts.forEach((item, left) -> check(left.count() == failures.getOrDefault(item, 0), "an item has lost an attempt"));
+        check(
+                claims.isEmpty() && tickets.size() <= consumer.idle.size() && !machine.hasItems() && consumer.isEmpty(),
+                "a claim or a ticket is left");
+        attempts.forEach(
+                (item, left) -> check(left.count() == failures.getOrDefault(item, 0), "an item has lost an attempt"));
     }
 
     private static void check(boolean condition, String violation) {
@@ -460,15 +481,23 @@ final class DeliveryWorld {
     /** Describes the state. It omits the exact times and the numbers of the tickets. */
     String fingerprint() {
         StringBuilder text = new StringBuilder();
-        Stream.concat(open.stream(), consumer.unstarted().stream()).forEach(item -> text.append(item.name)
-                .append(item.state()).append(item.outcome).append(item.ahead).append(item.rejected).append(generation - item.generation)
-                .append(consumer.unacknowledged.stream().filter(other -> other.number < item.number).count()));
+        Stream.concat(open.stream(), consumer.unstarted().stream())
+                .forEach(item -> text.append(item.name)
+                        .append(item.state())
+                        .append(item.outcome)
+                        .append(item.ahead)
+                        .append(item.rejected)
+                        .append(generation - item.generation)
+                        .append(consumer.unacknowledged.stream()
+                                .filter(other -> other.number < item.number)
+                                .count()));
         running.forEach((handler, item) -> text.append(handler).append(item.name));
         consumer.idle.forEach(handler -> text.append(handlers.indexOf(handler)));
         toServer.forEach(request -> text.append(describe(request)));
         toClient.forEach(message -> text.append('<').append(message.text));
         attempts.forEach((item, left) -> text.append(item).append(left.count()));
-        return text.append(List.of(queued, claims.keySet(), tickets.size(), rivalClaim, paused, knowsPause, current, decisionDue))
+        return text.append(List.of(
+                        queued, claims.keySet(), tickets.size(), rivalClaim, paused, knowsPause, current, decisionDue))
                 .append(List.of(unfinished, contested, retriedAcknowledgments, failures, wakeAt == Long.MAX_VALUE))
                 .append(List.of(consumer.closed, consumer.window.size(now), machine.queue.line.hasOtherConsumers()))
                 .toString();

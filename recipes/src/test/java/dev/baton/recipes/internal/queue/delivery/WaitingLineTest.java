@@ -1,22 +1,19 @@
 package dev.baton.recipes.internal.queue.delivery;
-import dev.baton.recipes.internal.queue.delivery.Command.FindTickets;
-import dev.baton.recipes.internal.statemachine.NodeFailure;
-import dev.baton.recipes.internal.queue.delivery.Command.Wake;
-import dev.baton.recipes.internal.queue.delivery.Command.DeleteTicket;
-import dev.baton.recipes.internal.queue.layout.ItemNote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.client.error.ErrorContext;
-import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.recipes.internal.queue.delivery.Command.DeleteTicket;
+import dev.baton.recipes.internal.queue.delivery.Command.FindTickets;
+import dev.baton.recipes.internal.queue.delivery.Command.Wake;
 import dev.baton.recipes.internal.queue.delivery.WaitingLine.Turn;
+import dev.baton.recipes.internal.queue.layout.ItemNote;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests the line of the client "me". The test plays the server, the clock and the other clients. */
@@ -69,7 +66,9 @@ class WaitingLineTest {
     }
 
     private Turn nextTurn() {
-        return line.nextTurns(1, Integer.MAX_VALUE, item -> true).stream().findFirst().orElse(null);
+        return line.nextTurns(1, Integer.MAX_VALUE, item -> true).stream()
+                .findFirst()
+                .orElse(null);
     }
 
     private void put(String... items) {
