@@ -48,7 +48,10 @@ public @interface QueueListener {
     /** The queue: a name below {@code /queues}, or an absolute path. All applications share these names. */
     String value();
 
-    /** The number of items that this instance processes concurrently, each on its own thread. */
+    /**
+     * The number of items that this instance processes concurrently, each on its own thread, which also waits for a
+     * returned future. The threads are virtual if {@code spring.threads.virtual.enabled} is true.
+     */
     String concurrency() default "1";
 
     /**

@@ -71,7 +71,10 @@ public final class BatonQueueAutoConfiguration extends PostProcessorConfiguratio
 
     @Bean
     RecipeLifecycle<QueueListeners> batonQueueConsumers(QueueListeners listeners, BatonListenerProperties properties) {
-        return RecipeLifecycle.graceful(() -> listeners.start(properties.enabled()), QueueListeners::closeAsync);
+        // Spring Boot's Threading reads the same property, but is in different packages in versions 3 and 4.
+        boolean virtual = environment().getProperty("spring.threads.virtual.enabled", boolean.class, false);
+        return RecipeLifecycle.graceful(
+                () -> listeners.start(properties.enabled(), virtual), QueueListeners::closeAsync);
     }
 
     @Configuration(proxyBeanMethods = false)

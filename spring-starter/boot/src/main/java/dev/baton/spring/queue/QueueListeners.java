@@ -127,7 +127,7 @@ final class QueueListeners implements AttributeCheck, BeanPostProcessor, SmartIn
         return beans.getBean(WorkQueues.class);
     }
 
-    QueueListeners start(boolean enabled) {
+    QueueListeners start(boolean enabled, boolean virtualThreads) {
         if (byPath.isEmpty()) {
             return this;
         }
@@ -143,7 +143,10 @@ final class QueueListeners implements AttributeCheck, BeanPostProcessor, SmartIn
         }
         running = byPath.values().stream()
                 .map(listener -> {
-                    WorkQueue<Object> queue = queues().open(listener.queue, listener.codec, listener.options);
+                    WorkQueue<Object> queue = queues().open(
+                                    listener.queue,
+                                    listener.codec,
+                                    listener.options.withVirtualThreads(virtualThreads));
                     return new Running(queue, queue.consume(listener.concurrency, listener));
                 })
                 .toList();

@@ -288,7 +288,7 @@ class QueueTemplateTest {
                     IntStream.range(0, 101).forEach(i -> queues(context).queue("tenant-" + i));
                     QueueListeners listeners = context.getBean(QueueListeners.class);
                     if (!listenerFirst) {
-                        listeners.start(true);
+                        listeners.start(true, /* virtualThreads= */ false);
                     }
 
                     queues(context).put(queue, "x");
