@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Option;
 final class OutboxBenchmark extends SpeedBenchmark<OutboxBenchmark.Contender, OutboxBenchmark.Load> {
     private static final int HANDLERS_PER_INSTANCE = 8;
     private static final String QUEUE = "statements";
+    private static final int ACCOUNTS = 10_000;
 
     enum Contender implements Labeled {
         BATON("Baton's outbox and `@QueueListener`", "baton_outbox"),
@@ -56,15 +58,14 @@ final class OutboxBenchmark extends SpeedBenchmark<OutboxBenchmark.Contender, Ou
     }
 
     enum Load implements Labeled {
-        EMPTY("empty handler", 0),
-        SLOW("10 ms per item", 10);
+        EMPTY("empty handler"),
+        SLOW("10 ms per item"),
+        UPDATE("one UPDATE in a transaction");
 
         private final String label;
-        private final long millis;
 
-        Load(String label, long millis) {
+        Load(String label) {
             this.label = label;
-            this.millis = millis;
         }
 
         @Override
@@ -72,9 +73,23 @@ final class OutboxBenchmark extends SpeedBenchmark<OutboxBenchmark.Contender, Ou
             return label;
         }
 
-        void work() {
+        /** Returns what a handler of the given instance does with an item. */
+        Consumer<String> workIn(ApplicationContext instance) {
+            JdbcTemplate sql = instance.getBean(JdbcTemplate.class);
+            TransactionTemplate transactions = instance.getBean(TransactionTemplate.class);
+            return switch (this) {
+                case EMPTY -> item -> {};
+                case SLOW -> item -> sleep();
+                case UPDATE ->
+                    item -> transactions.executeWithoutResult(transaction -> sql.update(
+                            "update statement_counts set sent = sent + 1 where account = ?",
+                            Integer.parseInt(item) % ACCOUNTS));
+            };
+        }
+
+        private static void sleep() {
             try {
-                TimeUnit.MILLISECONDS.sleep(millis);
+                TimeUnit.MILLISECONDS.sleep(10);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -109,27 +124,35 @@ final class OutboxBenchmark extends SpeedBenchmark<OutboxBenchmark.Contender, Ou
                     last_heartbeat timestamptz, last_success timestamptz, last_failure timestamptz,
                     consecutive_failures int, primary key (task_name, task_instance));
                 create index on scheduled_tasks (execution_time);
-                create index on scheduled_tasks (last_heartbeat)
+                create index on scheduled_tasks (last_heartbeat);
+                create table statement_counts (account int primary key, sent int not null)
                 """);
     }
 
     @Override
     double measure(Instances instances, Contender contender, Load load) {
+        // No property names the fence, so the default one guards the listener's transactions.
         var contexts = contender == Contender.BATON
                 ? instances.of(BatonWorker.class, "baton.outbox.enabled=true", "baton.outbox.initialize-schema=always")
                 : instances.of(SchedulerWorker.class, "baton.enabled=false");
         Map<String, Long> handledNanos = new ConcurrentHashMap<>();
         var calls = new LongAdder();
         for (var context : contexts) {
+            Consumer<String> work = load.workIn(context);
             context.getBean(Worker.class).handler = item -> {
                 calls.increment();
                 handledNanos.put(item, System.nanoTime());
-                load.work();
+                work.accept(item);
             };
         }
 
         Worker producer = contexts.get(0).getBean(Worker.class);
         JdbcTemplate sql = contexts.get(0).getBean(JdbcTemplate.class);
+        if (load == Load.UPDATE) {
+            sql.execute("truncate statement_counts");
+            sql.update("insert into statement_counts select generate_series(0, ?), 0", ACCOUNTS - 1);
+            sql.execute("analyze statement_counts");
+        }
         contexts.get(0).getBean(TransactionTemplate.class).executeWithoutResult(transaction -> {
             producer.put(IntStream.range(0, items).mapToObj(Integer::toString).toList());
             // With the statistics of an empty table, PostgreSQL picks a plan that stalls db-scheduler for minutes.
@@ -141,6 +164,12 @@ final class OutboxBenchmark extends SpeedBenchmark<OutboxBenchmark.Contender, Ou
         await("an empty table")
                 .until(() ->
                         sql.queryForList("select 1 from " + contender.table).isEmpty());
+        if (load == Load.UPDATE) {
+            await("one update for each item")
+                    .until(
+                            () -> sql.queryForObject("select sum(sent) from statement_counts", int.class),
+                            sent -> sent == items);
+        }
         if (calls.sum() != items) {
             throw new IllegalStateException(contender + " made " + calls + " calls for " + items + " items");
         }

@@ -51,7 +51,7 @@ class BankCommandTest {
     void measuresTheOutboxAndDbScheduler() throws Exception {
         assertThat(rows(new OutboxBenchmark(), "--rounds=2", "--warmup=0", "--items=200"))
                 .hasSize(2)
-                .allSatisfy(row -> assertThat(row).matches(rowOfRates(2)));
+                .allSatisfy(row -> assertThat(row).matches(rowOfRates(3)));
     }
 
     private static String rowOfRates(int columns) {
