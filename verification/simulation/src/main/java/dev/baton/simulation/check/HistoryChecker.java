@@ -6,7 +6,10 @@ import dev.baton.server.stats.ZxidDigest;
 import dev.baton.server.tree.ApplyResult;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.txn.CloseSessionTxn;
+import dev.baton.server.txn.CreateTxn;
 import dev.baton.server.txn.MultiTxn;
+import dev.baton.server.txn.SubTxn;
+import dev.baton.server.txn.Txn;
 import dev.baton.server.txn.TxnEntry;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
@@ -72,6 +75,7 @@ public final class HistoryChecker {
     private final Map<Integer, Long> committedOf = new HashMap<>();
     private SessionListener sessions = (id, expired, zxid) -> {};
     private final List<LongConsumer> watchers = new ArrayList<>();
+    private List<Txn> lastOperations = List.of();
     private long newestEpoch;
     private boolean stopped;
 
@@ -153,6 +157,14 @@ public final class HistoryChecker {
     /** Calls the watcher with the zxid of each committed transaction, after the tree shows it. */
     public void watch(LongConsumer watcher) {
         watchers.add(watcher);
+    }
+
+    /** Returns the position of a znode's creation among the operations of the last committed transaction, or -1. */
+    public int positionOfCreation(String path) {
+        return lastOperations.stream()
+                .map(operation -> operation instanceof CreateTxn create ? create.path() : "")
+                .toList()
+                .indexOf(path);
     }
 
     /** Returns the zxid of the last committed transaction. */
@@ -402,6 +414,9 @@ public final class HistoryChecker {
                 header,
                 result);
         digests.put(entry.zxid(), tree.digest());
+        lastOperations = txn.txn() instanceof MultiTxn multi
+                ? multi.txns().stream().map(SubTxn::body).toList()
+                : List.of(txn.txn());
         watchers.forEach(watcher -> watcher.accept(entry.zxid()));
         context.trace(0, decided.lastChain());
         if (header.type() == TxnType.CLOSE_SESSION) {

@@ -1,9 +1,11 @@
 package dev.baton.simulation.recipe;
 
+import dev.baton.recipes.queue.WorkItem;
 import dev.baton.server.tree.Znode;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.ViolationError;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -49,7 +51,14 @@ final class AttemptChecker implements RecipeChecker {
             this.token = token;
             this.session = session;
         }
+
+        ClaimId id() {
+            return new ClaimId(item.name(), token);
+        }
     }
+
+    /** Identifies a claim. The token alone does not, because the claims of one transaction share it. */
+    private record ClaimId(String item, long token) {}
 
     /** One item znode in the queue. A requeued dead letter counts as a new item. */
     private record Item(String name, long czxid, List<Claim> claims) {}
@@ -66,8 +75,8 @@ final class AttemptChecker implements RecipeChecker {
     private final QueueChecker queueChecker;
     private final String root;
     private final Map<String, Item> items = new HashMap<>();
-    private final Map<Long, Claim> claims = new HashMap<>();
-    private final Map<Long, Claim> open = new LinkedHashMap<>();
+    private final Map<ClaimId, Claim> claims = new HashMap<>();
+    private final Map<ClaimId, Claim> open = new LinkedHashMap<>();
     private Set<String> parked = Set.of();
     private final Set<Long> purged = new HashSet<>();
 
@@ -96,16 +105,25 @@ final class AttemptChecker implements RecipeChecker {
         return children;
     }
 
+    /** Returns the claims in the order of their transaction, which tells which of them were claimed ahead. */
+    private List<Znode> claimsCreatedAt(long zxid) {
+        return childrenChangedAt(root + "-claims", zxid).stream()
+                .filter(claim -> claim.czxid() == zxid)
+                .sorted(Comparator.comparingInt(
+                        claim -> recipeWorkloads.historyChecker.positionOfCreation(root + "-claims/" + claim.name())))
+                .toList();
+    }
+
     private void onDecided(long zxid) {
         for (Claim claim : List.copyOf(open.values())) {
             if (!recipeWorkloads.exists(root + "-claims/" + claim.item.name(), claim.token)) {
-                open.remove(claim.token);
+                open.remove(claim.id());
                 claim.crashed = recipeWorkloads.exists(root + "/" + claim.item.name(), claim.item.czxid())
                         && !notesChangedAt(claim.item, zxid);
             }
         }
-        for (Znode claim : childrenChangedAt(root + "-claims", zxid)) {
-            Znode item = claim.czxid() == zxid ? find(root + "/" + claim.name()) : null;
+        for (Znode claim : claimsCreatedAt(zxid)) {
+            Znode item = find(root + "/" + claim.name());
             if (item != null) {
                 claimed(item, claim);
             }
@@ -186,8 +204,8 @@ final class AttemptChecker implements RecipeChecker {
             recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_CLAIMED_DURING_PAUSE);
         }
         item.claims().add(claim);
-        claims.put(claim.token, claim);
-        open.put(claim.token, claim);
+        claims.put(claim.id(), claim);
+        open.put(claim.id(), claim);
         if (handlers > 0) {
             checkClaimsAhead(claim);
         }
@@ -211,8 +229,8 @@ final class AttemptChecker implements RecipeChecker {
         }
     }
 
-    void ackRequested(long token) {
-        claim(token).ackRequested = true;
+    void ackRequested(WorkItem<?> work) {
+        claim(work).ackRequested = true;
     }
 
     /** Returns the czxid of the current pause, or 0. */
@@ -241,8 +259,8 @@ final class AttemptChecker implements RecipeChecker {
                 failures >= maxAttempts ? CoveragePoint.RECIPE_WORK_DEAD : CoveragePoint.RECIPE_WORK_DEAD_BY_CRASH);
     }
 
-    private Claim claim(long token) {
-        Claim claim = claims.get(token);
+    private Claim claim(WorkItem<?> work) {
+        Claim claim = claims.get(new ClaimId(work.id(), work.fencingToken()));
         if (claim == null) {
             throw new ViolationError("RECIPE", "an item was delivered without a claim");
         }
@@ -252,12 +270,13 @@ final class AttemptChecker implements RecipeChecker {
     /**
      * Records that a client program has received an item.
      *
-     * @param held the tokens of the other items that the program is working on
+     * @param held the other items that the program is working on
      */
-    void delivered(long token, int attempt, List<Long> held, long nowMillis) {
-        Claim claim = claim(token);
+    void delivered(WorkItem<?> work, List<WorkItem<?>> held, long nowMillis) {
+        Claim claim = claim(work);
+        int attempt = work.attempt();
         List<Claim> earlier =
-                claim.item.claims().stream().filter(c -> c.token < token).toList();
+                claim.item.claims().stream().filter(c -> c.token < claim.token).toList();
         long certain =
                 earlier.stream().filter(c -> c.crashed || c.failConfirmed).count();
         long possible =
@@ -300,9 +319,9 @@ final class AttemptChecker implements RecipeChecker {
         }
     }
 
-    void failRequested(long token, long retryNotBeforeMillis) {
-        claim(token).failRequested = true;
-        claim(token).retryNotBeforeMillis = earlyRetries > 0 ? 0 : retryNotBeforeMillis;
+    void failRequested(WorkItem<?> work, long retryNotBeforeMillis) {
+        claim(work).failRequested = true;
+        claim(work).retryNotBeforeMillis = earlyRetries > 0 ? 0 : retryNotBeforeMillis;
     }
 
     void retryNowRequested() {
@@ -314,8 +333,8 @@ final class AttemptChecker implements RecipeChecker {
         earlyRetries--;
     }
 
-    void failConfirmed(long token) {
-        claim(token).failConfirmed = true;
+    void failConfirmed(WorkItem<?> work) {
+        claim(work).failConfirmed = true;
     }
 
     /** Records that a client program is about to purge a dead letter. */

@@ -81,7 +81,7 @@ final class ConsumerWorkload extends WorkQueueWorkload {
 
     @Override
     CompletableFuture<Void> acknowledge(WorkItem<byte[]> work) {
-        attempts.ackRequested(work.fencingToken());
+        attempts.ackRequested(work);
         unacknowledged++;
         CompletableFuture<Void> reply = CallbackFuture.awaited(ThreadlessConsumer.acknowledge(work));
         acknowledgment = reply.handle((done, error) -> {

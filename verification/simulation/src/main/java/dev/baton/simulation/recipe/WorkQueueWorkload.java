@@ -45,8 +45,8 @@ class WorkQueueWorkload extends RecipeProgram {
     final AttemptChecker attempts;
     private final Duration backoff;
 
-    /** The tokens of the items that this program is working on. */
-    private final List<Long> held = new ArrayList<>();
+    /** The items that this program is working on. */
+    private final List<WorkItem<?>> held = new ArrayList<>();
 
     private final boolean hasDueTimes;
     private final boolean hasOutage;
@@ -321,8 +321,8 @@ class WorkQueueWorkload extends RecipeProgram {
                         ? CoveragePoint.RECIPE_WORK_GIVEN_AGAIN
                         : CoveragePoint.RECIPE_WORK_CLAIMED);
         queueChecker.claimed(item, work.fencingToken());
-        attempts.delivered(work.fencingToken(), work.attempt(), held, System.currentTimeMillis());
-        held.add(work.fencingToken());
+        attempts.delivered(work, held, System.currentTimeMillis());
+        held.add(work);
         return item;
     }
 
@@ -350,14 +350,13 @@ class WorkQueueWorkload extends RecipeProgram {
             die();
             return false;
         }
-        long token = work.fencingToken();
         if (random.oneIn(4)) {
-            held.remove(Long.valueOf(token));
+            held.remove(work);
             track(work.releaseAsync());
         } else if (random.oneIn(3) || (hasOutage && !recipeWorkloads.isCalming() && !random.oneIn(4))) {
-            held.remove(Long.valueOf(token));
-            attempts.failRequested(token, System.currentTimeMillis() + backoff.toMillis());
-            track(work.failAsync(new IllegalStateException("fails")), done -> attempts.failConfirmed(token));
+            held.remove(work);
+            attempts.failRequested(work, System.currentTimeMillis() + backoff.toMillis());
+            track(work.failAsync(new IllegalStateException("fails")), done -> attempts.failConfirmed(work));
         } else {
             succeeded(work, item);
         }
@@ -369,8 +368,8 @@ class WorkQueueWorkload extends RecipeProgram {
     }
 
     void succeeded(WorkItem<byte[]> work, long item) {
-        held.remove(Long.valueOf(work.fencingToken()));
-        boolean there = recipeWorkloads.existsBelow(root + CLAIMS, work.fencingToken());
+        held.remove(work);
+        boolean there = recipeWorkloads.exists(root + CLAIMS + "/" + work.id(), work.fencingToken());
         queueChecker.uncertain(item);
         track(acknowledge(work), done -> {
             recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_DONE);
