@@ -39,6 +39,7 @@ class SnippetsTest {
                 "**/DocumentedAnnotations.java | docs/spring/README.md",
                 "**/{DocumentedBusyLock,DocumentedTransfers,LockTemplateTest}.java | docs/spring/locks.md",
                 "**/DocumentedJobs.java | docs/spring/jobs.md",
+                "**/DocumentedEvents.java | docs/spring/queues.md",
                 "**/DocumentedTasks.java | docs/spring/tasks.md",
                 "**/DocumentedBeans.java | docs/spring/leadership.md",
                 "**/LeaderEventsTest.java | docs/spring/migrate-from-spring-integration.md",

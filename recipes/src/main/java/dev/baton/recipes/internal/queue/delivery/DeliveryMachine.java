@@ -482,7 +482,7 @@ final class DeliveryMachine {
 
     /** Returns whether the acknowledgments, and so the claims behind them, wait for more. */
     private boolean lingers(Conditions now) {
-        if (finished.isEmpty() || finished.size() >= listSize() || !chosen.isEmpty() || backlog(0, now) == 0) {
+        if (finished.isEmpty() || finished.size() >= listSize() || !chosen.isEmpty()) {
             return false;
         }
         Item first = finished.getFirst();
@@ -493,7 +493,8 @@ final class DeliveryMachine {
                         .allMatch(item -> item.handler == null
                                 && canSpareAttempt(item)
                                 && item.recipient.isAboutToFinishMore(nowNanos))
-                && recipients.stream().allMatch(other -> other.need() == 0 || other.isAboutToFinishMore(nowNanos));
+                && recipients.stream().allMatch(other -> other.need() == 0 || other.isAboutToFinishMore(nowNanos))
+                && backlog(0, now) > 0;
         if (lingers) {
             commands.add(new Wake(untilNanos));
         }
