@@ -7,6 +7,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.DataCodec;
+import dev.baton.client.RequestListener;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -159,6 +161,27 @@ class SharedTransactionsIT extends RecipeSuite {
                 together(client, Stream.of(() -> item.ackAsync().thenApply(done -> 0), queue::sizeAsync));
 
         assertThat(get(results.getLast())).isZero();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void theReadsAfterACrashDoNotGrowWithTheSquareOfItsItems(BackEnd kind) throws Exception {
+        int items = 100;
+        FaultProxy link = link(kind);
+        BatonClient crashing = client(link, SESSION_TO_LOSE);
+        WorkQueue<String> queue = queue(crashing, WorkQueueOptions.DEFAULT);
+        queue.putAll(numbers(items));
+        assertThat(takeTogether(crashing, queue, items)).hasSize(items);
+        loseSession(kind, link, crashing);
+        AtomicInteger reads = new AtomicInteger();
+        RequestListener counting =
+                (operation, at, nanos, error) -> reads.addAndGet(operation.equals("getData") ? 1 : 0);
+
+        closing(queue(client(link(kind), LONG_SESSION, counting), WorkQueueOptions.DEFAULT)
+                .consume(items, item -> {}));
+
+        awaitChildren(kind, path, 0);
+        assertThat(reads.get()).isBetween(2 * items, 15 * items);
     }
 
     @ParameterizedTest

@@ -34,6 +34,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -369,7 +370,7 @@ final class DeliveryMachine {
     List<Command> decide(Conditions now) {
         application.calls = now.calls();
         if (slot.get().item() == null) {
-            queue.index().restoreSetAside();
+            queue.index().restoreFirstSetAside();
         }
         queue.freeDueItems();
         for (Recipient recipient : recipients) {
@@ -380,6 +381,9 @@ final class DeliveryMachine {
         }
         if (!lingers(now)) {
             send(now);
+        }
+        if (queue.index().hasSetAside() && slot.get().item() != null) {
+            commands.add(new AwaitSlot());
         }
         List<Command> decided = List.copyOf(commands);
         commands.clear();
@@ -396,10 +400,9 @@ final class DeliveryMachine {
 
     private void withdrawUnwanted(Recipient recipient, Conditions now) {
         // The first item has the oldest generation.
-        while (!recipient.unstarted().isEmpty()
+        if (!recipient.unstarted().isEmpty()
                 && !now.allowsStart(recipient.unstarted().getFirst())) {
-            withdraw(recipient.unstarted().getFirst());
-            giveBack(recipient);
+            withdrawIf(recipient, item -> item.ahead || !now.allowsStart(item));
         }
     }
 
@@ -458,7 +461,11 @@ final class DeliveryMachine {
 
     /** Returns the items that were claimed ahead. */
     private void giveBack(Recipient recipient) {
-        recipient.unstarted().stream().filter(item -> item.ahead).toList().forEach(this::withdraw);
+        withdrawIf(recipient, item -> item.ahead);
+    }
+
+    private void withdrawIf(Recipient recipient, Predicate<Item> unwanted) {
+        recipient.unstarted().stream().filter(unwanted).toList().forEach(this::withdraw);
     }
 
     private void withdraw(Item item) {
@@ -559,7 +566,6 @@ final class DeliveryMachine {
                 return;
             }
             index.setAside(item.name);
-            commands.add(new AwaitSlot());
             commands.add(new Warn(
                     "crash",
                     "skipping " + item.name + " until this client has finished "

@@ -37,7 +37,7 @@ public final class QueueIndex {
     private final Set<String> deferred = new HashSet<>();
 
     /** The items that wait for this client's {@link CrashRetrySlot}. A new listing forgets them. */
-    private final Set<String> setAside = new HashSet<>();
+    private final NavigableSet<String> setAside;
 
     /** The items that this client's handler could not start, with the time of its first try. */
     private final Map<String, Long> blockedSinceMillis = new HashMap<>();
@@ -76,6 +76,7 @@ public final class QueueIndex {
             Collection<ItemNote> listedNotes,
             long nowMillis) {
         this.free = new TreeSet<>(order);
+        this.setAside = new TreeSet<>(order);
         this.incarnation = incarnation;
         this.nowMillis = nowMillis;
         listedNotes.forEach(note -> setNote(note, true));
@@ -144,13 +145,20 @@ public final class QueueIndex {
         }
     }
 
-    /** Hides an item until it is claimed or {@link #restoreSetAside} is called. */
+    /** Hides an item until it is claimed or {@link #restoreFirstSetAside} restores it. */
     void setAside(String name) {
         set(setAside, name, true);
     }
 
-    void restoreSetAside() {
-        List.copyOf(setAside).forEach(name -> set(setAside, name, false));
+    boolean hasSetAside() {
+        return !setAside.isEmpty();
+    }
+
+    /** Restores only one, because a crash can leave thousands, and each would be read and set aside again. */
+    void restoreFirstSetAside() {
+        if (hasSetAside()) {
+            set(setAside, setAside.first(), false);
+        }
     }
 
     /**
