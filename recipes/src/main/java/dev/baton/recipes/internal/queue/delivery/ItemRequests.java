@@ -141,7 +141,7 @@ final class ItemRequests {
         int offset = 0;
         for (int i = 0; i < list.size(); i++) {
             ItemClaim claim = list.get(i);
-            var ended = claim.acquired(committed, offset, /* alone= */ list.size() == 1)
+            var _ = claim.acquired(committed, offset, /* alone= */ list.size() == 1)
                     .thenAccept(outcome -> claimed(claim.item, outcome));
             offset += parts.get(i).size();
         }
