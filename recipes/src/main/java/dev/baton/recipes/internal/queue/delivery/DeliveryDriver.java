@@ -116,10 +116,10 @@ public final class DeliveryDriver<I> {
         }
         decisionDue = false;
         machine.setTime(System.nanoTime(), clock.nowMillis());
-        if (closed) {
-            machine.refuseHandlers(WaitingCalls.closedError(layout.path));
-        }
         machine.decide(conditions()).forEach(this::execute);
+        if (closed && machine.isInNeed(calls.size())) {
+            refuseAll(WaitingCalls.closedError(layout.path));
+        }
         for (Await await : List.copyOf(awaits)) {
             if (await.met.isDone() || await.condition.getAsBoolean()) {
                 awaits.remove(await);
@@ -189,7 +189,7 @@ public final class DeliveryDriver<I> {
 
     /** Removes an item. Its holder calls only one of this and the next four methods. */
     public CompletableFuture<Void> acknowledge(ItemClaim claim) {
-        return settle(claim, item -> machine.acknowledge(item));
+        return settle(claim, machine::acknowledge);
     }
 
     /** Schedules a retry, or dead-letters the item. See {@link DeadLetters#add}. */

@@ -382,7 +382,7 @@ final class DeliveryMachine {
         if (!lingers(now)) {
             send(now);
         }
-        if (queue.index().hasSetAside() && slot.get().item() != null) {
+        if (now.current() && queue.index().hasSetAside() && slot.get().item() != null) {
             commands.add(new AwaitSlot());
         }
         List<Command> decided = List.copyOf(commands);
