@@ -1,6 +1,7 @@
 package dev.baton.recipes.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
@@ -25,7 +26,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -103,11 +103,10 @@ class SharedTransactionsIT extends RecipeSuite {
 
         List<CompletableFuture<Void>> acknowledgments = new ArrayList<>(ackTogether(client, items));
 
-        assertThat(acknowledgments.remove(2))
-                .failsWithin(LIMIT)
-                .withThrowableOfType(ExecutionException.class)
-                .withCauseInstanceOf(LockLostException.class);
-        assertThat(acknowledgments).allSatisfy(done -> assertThat(done).succeedsWithin(LIMIT));
+        assertThatThrownBy(() -> get(acknowledgments.remove(2))).hasCauseInstanceOf(LockLostException.class);
+        for (CompletableFuture<Void> acknowledgment : acknowledgments) {
+            get(acknowledgment);
+        }
         assertThat(queue.size()).isZero();
         awaitChildren(kind, path + "-claims", 0);
     }
@@ -122,8 +121,9 @@ class SharedTransactionsIT extends RecipeSuite {
         List<WorkItem<String>> items = takeTogether(client, queue, 5);
         link.cutAfterBytes(Direction.TO_CLIENT, 100);
 
-        assertThat(ackTogether(client, items))
-                .allSatisfy(done -> assertThat(done).succeedsWithin(LIMIT));
+        for (CompletableFuture<Void> acknowledgment : ackTogether(client, items)) {
+            get(acknowledgment);
+        }
 
         assertThat(queue.size()).isZero();
         awaitChildren(kind, path + "-claims", 0);
