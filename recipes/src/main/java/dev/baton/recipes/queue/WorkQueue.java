@@ -60,7 +60,8 @@ import java.util.function.Predicate;
  *   <li><b>The size limit</b> is approximate: concurrent producers can exceed it by the number of items that they are
  *       adding.
  *   <li><b>Consumers stop claiming</b> while they hold as many items as a client can list: about 12,000 with the default
- *       frame size, or 7,700 if all have priorities and delays.
+ *       frame size, or 7,700 if all have priorities and delays. One client also stops at what its session may hold: about
+ *       8,000 items of all its queues, if their paths have 50 characters.
  *   <li><b>If the client is closed</b>, calls fail with {@link dev.baton.client.error.ClientClosedException}, and other
  *       consumers get the claimed items.
  * </ul>

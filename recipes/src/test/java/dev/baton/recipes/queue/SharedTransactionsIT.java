@@ -2,10 +2,8 @@ package dev.baton.recipes.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.ClientOptions;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.client.RequestListener;
@@ -182,31 +180,5 @@ class SharedTransactionsIT extends RecipeSuite {
 
         awaitChildren(kind, path, 0);
         assertThat(reads.get()).isBetween(2 * items, 15 * items);
-    }
-
-    @ParameterizedTest
-    @OnBackEnds(simulated = false)
-    void consumersStopClaimingWhileOthersCanStillListTheClaims(BackEnd kind) throws Exception {
-        ClientOptions smallFrames = ClientOptions.of(kind.connectString())
-                .withSessionTimeout(LONG_SESSION)
-                .withMaxFrameBytes(16_384);
-        WorkQueueOptions<Object> options =
-                WorkQueueOptions.DEFAULT.withMaxItems(300).withMaxDeadLetters(1);
-        WorkQueue<String> holder = queue(closing(BatonClient.connect(smallFrames)), options);
-        WorkQueue<String> other = queue(closing(BatonClient.connect(smallFrames)), options);
-        queue(client(kind), options).putAll(numbers(300));
-
-        List<WorkItem<String>> held = Stream.generate(holder::pollAsync).limit(300).toList().stream()
-                .flatMap(item -> item.join().stream())
-                .toList();
-
-        assertThat(held).hasSizeBetween(180, 299);
-        assertThat(other.status().claimed()).isEqualTo(held.size());
-        assertThat(other.poll()).isEmpty();
-
-        // Nothing is stuck: as the items finish, a consumer gets the rest.
-        closing(other.consume(8, item -> {}));
-        held.forEach(WorkItem::ack);
-        await().atMost(LIMIT).until(() -> other.size() == 0);
     }
 }

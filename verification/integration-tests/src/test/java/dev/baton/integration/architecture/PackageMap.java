@@ -92,7 +92,7 @@ record PackageMap(String root) {
                 .or(
                         member().and(
                                         HasName.Predicates.nameMatching(
-                                                ".*\\.delivery\\.(Item|Recipient|Command|Conditions|ItemChooser|WaitingLine|ClaimWindow)(\\$.*)?")));
+                                                ".*\\.delivery\\.(Item|Recipient|Command|Conditions|ItemChooser|WaitingLine|ClaimWindow|SessionShare)(\\$.*)?")));
     }
 
     private String[] purePackages() {

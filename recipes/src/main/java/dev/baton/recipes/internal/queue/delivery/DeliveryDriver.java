@@ -91,6 +91,10 @@ public final class DeliveryDriver<I> {
                 context.maxFrameBytes() / ItemRequests.bytesPerItem(layout),
                 context.maxFrameBytes(),
                 () -> CrashRetrySlot.of(context),
+                new SessionShare(
+                        () -> context.shared(SessionShare.Total.class, SessionShare.Total::new),
+                        layout.parentBytes(),
+                        settings.nameLength()),
                 System.nanoTime());
         this.calls = new WaitingCalls<>(context, layout.path, changed);
         this.observer =

@@ -63,7 +63,7 @@ final class DeliveryMachine {
     /** How long an item that was claimed ahead waits for a handler. */
     private static final long WAIT_NANOS_MAX = Duration.ofMillis(500).toNanos();
 
-    /** No input reports a renewed lease or a stalled handler, so waiting items are checked this often. */
+    /** No input reports a renewed lease, a stalled handler or another queue's share, so they are checked this often. */
     private static final long CHECK_NANOS = Duration.ofMillis(20).toNanos();
 
     /** How long the lists stay shorter after one got no reply. */
@@ -75,6 +75,7 @@ final class DeliveryMachine {
     private final DeliverySettings settings;
     private final int listMax;
     private final Supplier<CrashRetrySlot> slot;
+    private final SessionShare share;
     private final Recipient application;
 
     /** The open recipients. The one that has waited longest for an item comes first. */
@@ -110,11 +111,13 @@ final class DeliveryMachine {
             int listMax,
             int frameBytes,
             Supplier<CrashRetrySlot> slot,
+            SessionShare share,
             long nowNanos) {
         this.path = path;
         this.settings = settings;
         this.listMax = Math.clamp(listMax, 1, LIST_MAX);
         this.slot = slot;
+        this.share = share;
         this.queue = new ItemChooser(id, settings.nameLength(), frameBytes, nowNanos, commands::add);
         this.application = new Recipient(0, nowNanos);
         this.shortenedUntilNanos = nowNanos;
@@ -351,7 +354,9 @@ final class DeliveryMachine {
         item.enter(State.SETTLED, nowNanos);
         item.recipient.stopExpecting(item);
         item.recipient.unacknowledged.remove(item);
-        items.remove(item);
+        if (items.remove(item)) {
+            share.remove(item.name);
+        }
         returning.remove(item);
         queue.index().setReserved(item.name, false);
         if (item == crashRetry) {
@@ -515,12 +520,9 @@ final class DeliveryMachine {
         if (choosing && unmet > 0) {
             queue.awaitDueItem();
         }
-        if (queue.capacity() == 0 && unmet > 0) {
-            commands.add(
-                    new Warn(
-                            "capacity",
-                            "waiting before claiming more items, because the consumers hold as many as a"
-                                    + " client can list; finish some of them, or raise maxFrameBytes in all clients of the queue"));
+        boolean full = queue.capacity() == 0 || share.room() == 0;
+        if (full && need() > 0) {
+            awaitRoom();
         }
         // Let calls time out only if no item is free. A free item at this point is meant for another consumer, but that
         // consumer may have crashed, in which case we will get the item.
@@ -528,14 +530,26 @@ final class DeliveryMachine {
         if (expiring > 0
                 && now.current()
                 && returning.isEmpty()
-                && (now.paused() || !queue.index().hasFree() || queue.capacity() == 0)) {
+                && (now.paused() || !queue.index().hasFree() || full)) {
             commands.add(new Expire(application.unstarted().size()));
             unmet -= expiring;
         }
+        // The other clients leave an item to each ticket, so take none that cannot be used.
+        unmet = Math.min(unmet, share.room());
         // A claim that replaces a finished item follows its acknowledgment, so a handler holds at most four.
         sendAcknowledgments(
                 queue.line.adjust(unmet, finished.isEmpty() ? 0 : spareTickets(), listSize(), choosing), now);
         sendClaims();
+    }
+
+    private void awaitRoom() {
+        String reason = queue.capacity() == 0
+                ? "the consumers hold as many as a client can list; finish some of them, or raise maxFrameBytes in all"
+                        + " clients of the queue"
+                : "this client holds as many as one session may; finish some of them, or use more clients or a"
+                        + " shorter path";
+        commands.add(new Warn("capacity", "waiting before claiming more items, because " + reason));
+        commands.add(new Wake(nowNanos + CHECK_NANOS));
     }
 
     private int need() {
@@ -576,7 +590,7 @@ final class DeliveryMachine {
 
     /** Chooses items for the takers, and then ahead of the handlers. Returns how many more wait for their turns. */
     private int choose(Conditions now) {
-        for (Turn turn : queue.reserve(need(), /* ahead= */ false)) {
+        for (Turn turn : queue.reserve(Math.min(need(), share.room()), /* ahead= */ false)) {
             Recipient next = recipients.stream()
                     .filter(one -> one.need() > 0)
                     .findFirst()
@@ -587,7 +601,7 @@ final class DeliveryMachine {
         int need = need();
         int unmet = need;
         for (Recipient consumer : recipients) {
-            int room = consumer.room(nowNanos);
+            int room = Math.min(consumer.room(nowNanos), share.room());
             int wanted = room <= 0 ? 0 : Math.min(room, backlog(unmet, now));
             List<Turn> turns = queue.reserve(need > 0 ? 0 : wanted, /* ahead= */ true);
             turns.forEach(turn ->
@@ -613,6 +627,7 @@ final class DeliveryMachine {
 
     private void add(Item item, Conditions now) {
         items.add(item);
+        share.add(item.name);
         item.recipient.expect(item);
         if (item.repeated || !now.hasParents()) {
             item.enter(State.PREPARING, nowNanos);

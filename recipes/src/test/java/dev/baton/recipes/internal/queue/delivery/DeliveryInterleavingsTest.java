@@ -51,6 +51,13 @@ class DeliveryInterleavingsTest {
     }
 
     @Test
+    void aSessionWithRoomForTwoItemsHoldsNoMoreAndFinishesAll() {
+        explore(new Rules(3, 1, 2, 300_000), 1, Move.faults());
+
+        assertThat(heldMax).isEqualTo(2);
+    }
+
+    @Test
     @Tag("extended")
     void aFullWindowWithOneFaultOfAnyKind() {
         explore(new Rules(FULL ? 6 : 5, 1, 2), 1, Move.faults());

@@ -78,7 +78,12 @@ final class DeliveryWorld {
     /** @param target the number of a handler or an item */
     record Action(Move move, int target) {}
 
-    record Rules(int items, int handlers, int maxAttempts) {}
+    /** @param pathBytes the length of the queue's path, which limits the items that the session may hold */
+    record Rules(int items, int handlers, int maxAttempts, int pathBytes) {
+        Rules(int items, int handlers, int maxAttempts) {
+            this(items, handlers, maxAttempts, 10);
+        }
+    }
 
     /** What the driver sends besides the machine's requests. */
     private record Listing() {}
@@ -92,6 +97,8 @@ final class DeliveryWorld {
 
     private final Rules rules;
     private final DeliveryMachine machine;
+    private final SessionShare share;
+    private final int roomAtFirst;
     private final Recipient consumer;
     private final List<Handler> handlers = new ArrayList<>();
     private final Map<Integer, Item> running = new TreeMap<>();
@@ -132,7 +139,10 @@ final class DeliveryWorld {
         var settings = new DeliverySettings(
                 Comparator.naturalOrder(), true, 1, rules.maxAttempts, new RetryBackoff(Duration.ZERO, Duration.ZERO));
         CrashRetrySlot slot = new CrashRetrySlot();
-        machine = new DeliveryMachine("/queue", "me", settings, 100, 1 << 20, () -> slot, now);
+        var total = new SessionShare.Total();
+        share = new SessionShare(() -> total, rules.pathBytes, 1);
+        roomAtFirst = share.room();
+        machine = new DeliveryMachine("/queue", "me", settings, 100, 1 << 20, () -> slot, share, now);
         IntStream.range(0, rules.items).forEach(item -> queued.add(nameOf(item)));
         unfinished.addAll(queued);
         listing().run();
@@ -245,6 +255,7 @@ final class DeliveryWorld {
             switch (command) {
                 case Start(Item item, Handler handler) -> start(item, handlers.indexOf(handler));
                 case Wake wake -> wakeAt = Math.min(wakeAt, wake.atNanos());
+                case Command.Warn _ when share.room() == 0 -> {}
                 case Forget forget -> open.remove(forget.item());
                 case Request request -> {
                     open.addAll(itemsOf(request));
@@ -406,6 +417,7 @@ final class DeliveryWorld {
                         && (one.generation == generation || unfinished.contains(one.name)))
                 .count();
         heldMax = Math.max(heldMax, (int) held);
+        check(claims.size() <= roomAtFirst, "the session holds more items than it may");
         check(held <= 4L * rules.handlers, "the consumer holds more than four items for each handler");
         long ahead = claims.keySet().stream().filter(unfinished::contains).count() - rules.handlers;
         check(ahead <= 0 || canSpareAttempt(item.name), "a retry or a last attempt was claimed ahead");
@@ -468,6 +480,7 @@ final class DeliveryWorld {
         check(
                 claims.isEmpty() && tickets.size() <= consumer.idle.size() && !machine.hasItems() && consumer.isEmpty(),
                 "a claim or a ticket is left");
+        check(share.room() == roomAtFirst, "a settled item still counts toward the session's limit");
         attempts.forEach(
                 (item, left) -> check(left.count() == failures.getOrDefault(item, 0), "an item has lost an attempt"));
     }
