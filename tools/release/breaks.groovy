@@ -6,16 +6,21 @@ def changelog = new File(System.getProperty('maven.multiModuleProjectDirectory')
 // Only the steps from the last release count, and not a mention among the features or under a later heading.
 def steps = changelog.split(/(?m)^## /)[1].split(/(?m)^#+ /).find { it.startsWith('Upgrade steps') } ?: ''
 def isBreak = { !it.binaryCompatible || !it.sourceCompatible }
-// japicmp also reports the members that were visible only in their package.
-def wasVisible = { !(it.accessModifier.oldModifier.orElse(null)?.name() in ['PRIVATE', 'PACKAGE_PROTECTED']) }
+// japicmp also reports the members that are visible only in their package, and the member types of such types.
+def isVisible = {
+    def access = it.accessModifier.oldModifier.orElse(it.accessModifier.newModifier.orElse(null))
+    !(access?.name() in ['PRIVATE', 'PACKAGE_PROTECTED'])
+}
+def hidden = jApiClasses.findAll { !isVisible(it) }.collect { it.fullyQualifiedName + '$' }
+def isHidden = { type -> hidden.any { type.fullyQualifiedName.startsWith(it) } }
 
 def breaks = new TreeSet<String>()
-for (type in jApiClasses.findAll(isBreak)) {
+for (type in jApiClasses.findAll { isBreak(it) && !isHidden(it) }) {
     def name = type.fullyQualifiedName.tokenize('.').last().replace('$', '.')
     def members = type.changeStatus == JApiChangeStatus.REMOVED ? [] : (type.methods + type.fields).findAll(isBreak)
     def constructors = type.constructors.findAll(isBreak)
-    breaks.addAll(members.findAll(wasVisible).collect { name + '.' + it.name })
-    def declaration = type.compatibilityChanges + constructors.findAll(wasVisible) + type.interfaces + type.superclass
+    breaks.addAll(members.findAll(isVisible).collect { name + '.' + it.name })
+    def declaration = type.compatibilityChanges + constructors.findAll(isVisible) + type.interfaces + type.superclass
     if ((members + constructors).isEmpty() || declaration.any(isBreak)) {
         breaks.add(name)
     }
