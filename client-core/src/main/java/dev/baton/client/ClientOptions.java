@@ -134,7 +134,8 @@ public final class ClientOptions {
     /**
      * Sets the maximum size of a request or reply, like {@code jute.maxbuffer} in Apache ZooKeeper. The default is
      * 1,048,575 bytes. A reply may be 88 bytes larger to allow for its header and stat, so that the client can read
-     * back any data it can write.
+     * back any data it can write. A larger size also lets the client hold more locks and queue items at a time, which is
+     * safe on Apache ZooKeeper only if the servers' {@code jute.maxbuffer} is as large.
      */
     public ClientOptions withMaxFrameBytes(int maxFrameBytes) {
         Arguments.between("maxFrameBytes", maxFrameBytes, 1_024, 1 << 30);

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests the limits on the items that consumers hold at a time. */
@@ -38,6 +39,12 @@ class HeldItemsIT extends RecipeSuite {
             queue.putAll(ITEMS.subList(from, from + 50));
         }
         return queue;
+    }
+
+    private static int pathBytesBelow(BatonClient client, String parent) {
+        return client.getChildren(parent).names().stream()
+                .mapToInt(child -> Integer.BYTES + (parent + "/" + child).length())
+                .sum();
     }
 
     private static List<WorkItem<String>> pollAll(WorkQueue<String> queue) {
@@ -72,15 +79,13 @@ class HeldItemsIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(simulated = false)
+    @Tag("extended")
     void theClaimsOfAllQueuesFitIntoTheTransactionThatClosesTheSession(BackEnd kind) {
         BatonClient client = client(kind);
         int bytes = 0;
         for (String name : List.of("a", "b", "c")) {
             assertThat(pollAll(heavyQueue(client, name))).isNotEmpty();
-            String claims = heavyPath(name) + "-claims";
-            bytes += client.getChildren(claims).names().stream()
-                    .mapToInt(child -> Integer.BYTES + (claims + "/" + child).length())
-                    .sum();
+            bytes += pathBytesBelow(client, heavyPath(name) + "-claims");
         }
 
         assertThat(bytes).isBetween(TRANSACTION_BYTES_MAX / 4 * 3, TRANSACTION_BYTES_MAX);
@@ -88,6 +93,28 @@ class HeldItemsIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(simulated = false)
+    @Tag("extended")
+    void theTicketsOfWaitingCallsCountToo(BackEnd kind) {
+        BatonClient client = client(kind);
+        int bytes = 0;
+        for (String name : List.of("a", "b", "c")) {
+            WorkQueue<String> empty = queue(client, heavyPath(name), WorkQueueOptions.DEFAULT);
+            Stream.generate(() -> empty.takeAsync(LIMIT)).limit(64).forEach(call -> {});
+            String waiters = heavyPath(name) + "-state/waiters";
+            await().atMost(LIMIT)
+                    .ignoreExceptions()
+                    .until(() -> client.getChildren(waiters).names().size() == 64);
+            bytes += pathBytesBelow(client, waiters);
+        }
+
+        assertThat(pollAll(heavyQueue(client, "d"))).isNotEmpty();
+
+        assertThat(bytes + pathBytesBelow(client, heavyPath("d") + "-claims")).isLessThan(TRANSACTION_BYTES_MAX);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    @Tag("extended")
     void aClientAtItsLimitLeavesTheRestToOthersAndResumesWhenAnotherQueueHasFinished(BackEnd kind) throws Exception {
         BatonClient client = client(kind);
         List<WorkItem<String>> first = pollAll(heavyQueue(client, "a"));

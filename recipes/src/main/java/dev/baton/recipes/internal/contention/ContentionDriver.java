@@ -1,5 +1,7 @@
 package dev.baton.recipes.internal.contention;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.CreateResult;
@@ -21,6 +23,8 @@ import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.RejectedDeletion;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.node.SequenceExhaustedException;
+import dev.baton.recipes.internal.node.SessionBudget;
+import dev.baton.recipes.internal.node.SessionFullException;
 import dev.baton.recipes.internal.node.Sessions;
 import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
@@ -78,6 +82,8 @@ public final class ContentionDriver {
     /** The delay before a participant watches its own znode, so that short acquisitions need no such watch. */
     private static final long OWN_WATCH_DELAY_NANOS = 250_000_000;
 
+    private static final int SEQUENCE_DIGITS = 10;
+
     private static final CreateOptions SEQUENTIAL = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
     private static final CreateOptions FIXED_NAME = CreateOptions.of(CreateMode.EPHEMERAL);
 
@@ -121,6 +127,9 @@ public final class ContentionDriver {
 
     private boolean watchesOwnNode;
     private boolean deleteSent;
+
+    /** What the participant's znode has added to the {@link SessionBudget}. */
+    private int budgetedBytes;
 
     private ContentionDriver(RecipeContext context, ContentionSpec spec, Listener listener) {
         this.client = context.client();
@@ -291,6 +300,14 @@ public final class ContentionDriver {
         @Override
         public void create(int ticket, String prefix, @Nullable String replaced) {
             leaveOwnNode();
+            String path = ZnodePath.child(parent, prefix);
+            if (!addToBudget(path)) {
+                var full = new SessionFullException(
+                        Failures.context("join", parent, client),
+                        SessionBudget.of(context).bytesMax());
+                enqueue(participant -> failed(ticket, full));
+                return;
+            }
             if (replaced == null) {
                 parents.createAhead();
             } else if (!listings.downgrades(replaced)) {
@@ -298,7 +315,6 @@ public final class ContentionDriver {
                 enqueue(participant -> participant.failed(ticket, NodeFailure.CONFLICT));
                 return;
             }
-            String path = ZnodePath.child(parent, prefix);
             // futureOf also catches exceptions from the recipe's supplier of the znode's data
             CompletableFuture<CreateResult> request = Futures.futureOf(() -> replaced == null
                     ? client.createAsync(path, spec.data().get(), SEQUENTIAL)
@@ -311,6 +327,20 @@ public final class ContentionDriver {
                 Stat stat = created.stat();
                 machine.created(ticket, ZnodePath.name(created.path()), stat.czxid(), stat.ephemeralOwner());
             });
+        }
+
+        /** Returns whether the session has room. A participant that tries again, or downgrades its lock, always fits. */
+        private boolean addToBudget(String prefix) {
+            if (budgetedBytes == 0) {
+                SessionBudget budget = SessionBudget.of(context);
+                int bytes = Integer.BYTES + context.serverPath(prefix).getBytes(UTF_8).length + SEQUENCE_DIGITS;
+                if (bytes > budget.bytesLeft() && spec.replaced() == null) {
+                    return false;
+                }
+                budget.add(bytes);
+                budgetedBytes = bytes;
+            }
+            return true;
         }
 
         @Override
@@ -543,6 +573,8 @@ public final class ContentionDriver {
         @Override
         public void finished() {
             monitor.remove(ContentionDriver.this);
+            SessionBudget.of(context).add(-budgetedBytes);
+            budgetedBytes = 0;
             watches.forEach(watch -> watch.remove(client));
             watches.clear();
             followed.forEach(name -> participants.unfollow(name, this));

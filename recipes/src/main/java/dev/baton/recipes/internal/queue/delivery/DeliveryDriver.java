@@ -7,6 +7,7 @@ import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.internal.contention.SessionLease;
+import dev.baton.recipes.internal.node.SessionBudget;
 import dev.baton.recipes.internal.queue.delivery.Command.AwaitSlot;
 import dev.baton.recipes.internal.queue.delivery.Command.CheckClock;
 import dev.baton.recipes.internal.queue.delivery.Command.Expire;
@@ -91,10 +92,7 @@ public final class DeliveryDriver<I> {
                 context.maxFrameBytes() / ItemRequests.bytesPerItem(layout),
                 context.maxFrameBytes(),
                 () -> CrashRetrySlot.of(context),
-                new SessionShare(
-                        () -> context.shared(SessionShare.Total.class, SessionShare.Total::new),
-                        layout.parentBytes(),
-                        settings.nameLength()),
+                new SessionShare(() -> SessionBudget.of(context), layout.parentBytes(), settings.nameLength()),
                 System.nanoTime());
         this.calls = new WaitingCalls<>(context, layout.path, changed);
         this.observer =

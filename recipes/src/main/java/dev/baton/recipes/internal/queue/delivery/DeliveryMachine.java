@@ -540,15 +540,17 @@ final class DeliveryMachine {
         sendAcknowledgments(
                 queue.line.adjust(unmet, finished.isEmpty() ? 0 : spareTickets(), listSize(), choosing), now);
         sendClaims();
+        share.setTickets(queue.line.unusedTickets());
     }
 
     private void awaitRoom() {
         String reason = queue.capacity() == 0
-                ? "the consumers hold as many as a client can list; finish some of them, or raise maxFrameBytes in all"
-                        + " clients of the queue"
-                : "this client holds as many as one session may; finish some of them, or use more clients or a"
-                        + " shorter path";
-        commands.add(new Warn("capacity", "waiting before claiming more items, because " + reason));
+                ? "the consumers hold as many as a client can list; finish some of them"
+                : "this client holds as many as one session may; finish some of them, use more clients";
+        commands.add(new Warn(
+                "capacity",
+                "waiting before claiming more items, because " + reason
+                        + ", or raise both the servers' jute.maxbuffer and maxFrameBytes in all clients of the queue"));
         commands.add(new Wake(nowNanos + CHECK_NANOS));
     }
 

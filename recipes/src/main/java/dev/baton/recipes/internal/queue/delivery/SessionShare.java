@@ -1,52 +1,53 @@
 package dev.baton.recipes.internal.queue.delivery;
 
+import dev.baton.recipes.internal.node.SessionBudget;
 import dev.baton.recipes.internal.queue.layout.QueueLayout;
 import java.util.function.Supplier;
 
-/**
- * Limits the items that one queue object holds, by the ephemeral znodes that its session can afford. Apache ZooKeeper
- * lists all of them in the transaction that closes the session. If that exceeds 2 MB, its servers can read it neither
- * from the leader nor from their logs, and the ensemble stops until an operator raises {@code jute.maxbuffer}. Baton's
- * server has no such limit, but may share an ensemble with Apache's. Confined to the event loop.
- */
+/** The part of the {@link SessionBudget} that one queue object uses for its items and tickets. Not thread-safe. */
 final class SessionShare {
-    /** What the queues of one client use together. */
-    static final class Total {
-        private long bytes;
-    }
-
-    /** Leaves room for the session's other znodes, such as tickets and locks. */
-    private static final long TOTAL_BYTES_MAX = 1_750_000;
-
-    private final Supplier<Total> total;
+    private final Supplier<SessionBudget> budget;
     private final int parentBytes;
-    private final int nameLengthMax;
-    private long ownBytes;
+    private final int itemBytesMax;
+    private long itemBytes;
+    private long ticketBytes;
 
     /** @param parentBytes the length of the claims' parent, as the server sees it */
-    SessionShare(Supplier<Total> total, int parentBytes, int nameLengthMax) {
-        this.total = total;
+    SessionShare(Supplier<SessionBudget> budget, int parentBytes, int nameLengthMax) {
+        this.budget = budget;
         this.parentBytes = parentBytes;
-        this.nameLengthMax = nameLengthMax;
+        this.itemBytesMax = bytesOf(nameLengthMax);
     }
 
-    /** Returns how many more items fit. A queue leaves a seventh of what the others leave to it, so it starves none. */
+    /**
+     * Returns how many more items fit. Queues leave a ninth of the budget to locks, which their handlers may need, and
+     * each leaves a seventh of the rest to the other queues, so that busy ones even out. Its own tickets do not count,
+     * because claims replace them.
+     */
     int room() {
-        long ownBytesMax = (TOTAL_BYTES_MAX - (total.get().bytes - ownBytes)) / 7 * 6;
-        return (int) (Math.max(0, ownBytesMax - ownBytes) / bytesOf(nameLengthMax));
+        SessionBudget session = budget.get();
+        long unusedByOthers = session.bytesLeft() + itemBytes + ticketBytes - session.bytesMax() / 9;
+        return (int) (Math.max(0, unusedByOthers / 7 * 6 - itemBytes) / itemBytesMax);
     }
 
     void add(String item) {
-        change(bytesOf(item.length()));
+        addItemBytes(bytesOf(item.length()));
     }
 
     void remove(String item) {
-        change(-bytesOf(item.length()));
+        addItemBytes(-bytesOf(item.length()));
     }
 
-    private void change(int bytes) {
-        ownBytes += bytes;
-        total.get().bytes += bytes;
+    private void addItemBytes(int change) {
+        itemBytes += change;
+        budget.get().add(change);
+    }
+
+    /** Sets the number of tickets. Each is about as long as one of the two znodes of an item. */
+    void setTickets(int count) {
+        long bytes = (long) count * itemBytesMax / 2;
+        budget.get().add(bytes - ticketBytes);
+        ticketBytes = bytes;
     }
 
     private int bytesOf(int nameLength) {

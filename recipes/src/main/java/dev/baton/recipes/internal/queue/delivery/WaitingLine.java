@@ -202,6 +202,11 @@ final class WaitingLine {
         return (int) tickets.values().stream().filter(Ticket::isRival).count();
     }
 
+    /** Returns the number of this client's tickets that no claim is using, including those that are on their way. */
+    int unusedTickets() {
+        return creating + (int) tickets.values().stream().filter(Ticket::isIdle).count();
+    }
+
     /** Returns whether another client is waiting in line, or has recently claimed an item. */
     boolean hasOtherConsumers() {
         return isInFuture(contendedUntil) || rivals() > 0;

@@ -3,6 +3,7 @@ package dev.baton.recipes.internal.queue.delivery;
 import static org.assertj.core.api.Assertions.fail;
 
 import dev.baton.recipes.internal.node.RetryBackoff;
+import dev.baton.recipes.internal.node.SessionBudget;
 import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Lost;
 import dev.baton.recipes.internal.queue.delivery.ClaimOutcome.Taken;
 import dev.baton.recipes.internal.queue.delivery.Command.Acknowledge;
@@ -97,6 +98,7 @@ final class DeliveryWorld {
 
     private final Rules rules;
     private final DeliveryMachine machine;
+    private final SessionBudget budget = new SessionBudget(1 << 20);
     private final SessionShare share;
     private final int roomAtFirst;
     private final Recipient consumer;
@@ -139,8 +141,7 @@ final class DeliveryWorld {
         var settings = new DeliverySettings(
                 Comparator.naturalOrder(), true, 1, rules.maxAttempts, new RetryBackoff(Duration.ZERO, Duration.ZERO));
         CrashRetrySlot slot = new CrashRetrySlot();
-        var total = new SessionShare.Total();
-        share = new SessionShare(() -> total, rules.pathBytes, 1);
+        share = new SessionShare(() -> budget, rules.pathBytes, 1);
         roomAtFirst = share.room();
         machine = new DeliveryMachine("/queue", "me", settings, 100, 1 << 20, () -> slot, share, now);
         IntStream.range(0, rules.items).forEach(item -> queued.add(nameOf(item)));
@@ -480,7 +481,9 @@ final class DeliveryWorld {
         check(
                 claims.isEmpty() && tickets.size() <= consumer.idle.size() && !machine.hasItems() && consumer.isEmpty(),
                 "a claim or a ticket is left");
-        check(share.room() == roomAtFirst, "a settled item still counts toward the session's limit");
+        check(
+                share.room() == roomAtFirst && (budget.bytesLeft() == budget.bytesMax()) == tickets.isEmpty(),
+                "the session's budget counts a settled item, or miscounts the tickets");
         attempts.forEach(
                 (item, left) -> check(left.count() == failures.getOrDefault(item, 0), "an item has lost an attempt"));
     }
