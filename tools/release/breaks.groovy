@@ -1,6 +1,7 @@
 // Fails the build if japicmp found a breaking change that the upgrade steps in CHANGELOG.md do not name.
 // japicmp runs this script for each module with public packages, and passes the compared classes as jApiClasses.
 import japicmp.model.JApiChangeStatus
+import java.lang.reflect.Modifier
 
 def changelog = new File(System.getProperty('maven.multiModuleProjectDirectory'), 'CHANGELOG.md').getText('UTF-8')
 // Only the steps from the last release count, and not a mention among the features or under a later heading.
@@ -11,8 +12,10 @@ def isVisible = {
     def access = it.accessModifier.oldModifier.orElse(it.accessModifier.newModifier.orElse(null))
     !(access?.name() in ['PRIVATE', 'PACKAGE_PROTECTED'])
 }
-def hidden = jApiClasses.findAll { !isVisible(it) }.collect { it.fullyQualifiedName + '$' }
-def isHidden = { type -> hidden.any { type.fullyQualifiedName.startsWith(it) } }
+def isHidden = {
+    def outer = it.oldClass.orElse(null)?.declaringClass
+    outer != null && !Modifier.isPublic(outer.modifiers) && !Modifier.isProtected(outer.modifiers)
+}
 
 def breaks = new TreeSet<String>()
 for (type in jApiClasses.findAll { isBreak(it) && !isHidden(it) }) {
