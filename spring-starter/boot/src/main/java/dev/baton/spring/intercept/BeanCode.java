@@ -1,144 +1,148 @@
 package dev.baton.spring.intercept;
 
+import dev.baton.spring.intercept.MethodBody.Call;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.Method;
-import java.util.Arrays;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.FieldModel;
+import java.lang.classfile.MethodModel;
+import java.lang.reflect.AccessFlag;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.asm.Opcodes;
-import org.springframework.asm.Type;
-import org.springframework.core.BridgeMethodResolver;
 import org.springframework.util.ClassUtils;
 
 /** The bytecode of a bean's class, its supertypes and their nested classes, which is read on demand. */
 final class BeanCode {
     private static final Logger LOG = LoggerFactory.getLogger(BeanCode.class);
+    private static final Members NONE = new Members(Map.of(), Map.of());
 
     private final Class<?> type;
+    private final List<Class<?>> supertypes;
+    private final Map<String, Class<?>> classes = new HashMap<>();
+    private final Map<Class<?>, Members> declared = new HashMap<>();
+    private final Map<Class<?>, Members> inherited = new HashMap<>();
 
-    /** The bean's class and its supertypes by internal name, in the order in which they override each other. */
-    private final Map<String, Class<?>> supertypes = new LinkedHashMap<>();
-
-    private final List<Method> declared;
-
-    /** The annotations of the methods as text, by signature. */
-    private final Map<String, String> annotations = new HashMap<>();
-
-    private final Map<String, Map<String, MethodBody>> classes = new HashMap<>();
-    private boolean complete = true;
+    /** Methods by signature, and fields by name. */
+    record Members(Map<String, MethodBody> methods, Map<String, FieldModel> fields) {}
 
     BeanCode(Class<?> type) {
         this.type = type;
-        for (Class<?> next = type; next != null && next != Object.class; next = next.getSuperclass()) {
-            if (!next.getName().matches(".*\\$(\\$SpringCGLIB|MockitoMock)\\$.*")) { // these have no class file
-                supertypes.put(Type.getInternalName(next), next);
+        this.supertypes = supertypesOf(type);
+    }
+
+    /** Returns a class and its supertypes, in the order in which they override each other. */
+    static List<Class<?>> supertypesOf(Class<?> type) {
+        SequencedSet<Class<?>> all = new LinkedHashSet<>();
+        Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass).forEach(all::add);
+        ClassUtils.getAllInterfacesForClassAsSet(type).forEach(added -> addInterface(all, added));
+        return List.copyOf(all);
+    }
+
+    private static void addInterface(SequencedSet<Class<?>> all, Class<?> added) {
+        all.addLast(added); // this moves an interface behind all those that extend it
+        List.of(added.getInterfaces()).forEach(parent -> addInterface(all, parent));
+    }
+
+    /** Returns the class with an internal name, or {@code Object} if it belongs to an optional library that is absent. */
+    Class<?> load(String name) {
+        return classes.computeIfAbsent(name, _ -> {
+            try {
+                return Class.forName(name.replace('/', '.'), false, type.getClassLoader());
+            } catch (ClassNotFoundException | LinkageError _) {
+                return Object.class;
             }
-        }
-        ClassUtils.getAllInterfacesForClassAsSet(type).forEach(this::addInterface);
-        declared = supertypes.values().stream()
-                .flatMap(supertype -> Arrays.stream(supertype.getDeclaredMethods()))
-                .toList();
-        declared.forEach(method ->
-                annotations.merge(signatureOf(method), Arrays.toString(method.getAnnotations()), String::concat));
+        });
     }
 
-    private void addInterface(Class<?> added) {
-        // An interface follows all those that extend it.
-        supertypes.remove(Type.getInternalName(added));
-        supertypes.put(Type.getInternalName(added), added);
-        List.of(added.getInterfaces()).forEach(this::addInterface);
-    }
-
-    static String signatureOf(Method method) {
-        return method.getName() + Type.getMethodDescriptor(method);
-    }
-
-    /** Returns the methods of the bean's class and of its supertypes, including those that are overridden. */
+    /** Returns the methods of the bean's class and of its supertypes, except for those that are overridden. */
     Stream<MethodBody> methods() {
-        return supertypes.keySet().stream().flatMap(name -> methodsOf(name).values().stream());
+        return supertypes.stream()
+                .flatMap(supertype -> declaredIn(supertype).methods().values().stream())
+                .filter(method -> method.is(AccessFlag.PRIVATE)
+                        || method.name().equals("<init>")
+                        || method == membersOf(type).methods().get(method.signature()));
     }
 
-    /** Returns the descriptors of the supertypes through which one of the bean's given methods can be called. */
-    List<String> typesWith(Set<String> signatures) {
-        return declared.stream()
-                .filter(method ->
-                        signatures.contains(signatureOf(BridgeMethodResolver.getMostSpecificMethod(method, type))))
-                .flatMap(method -> supertypes.values().stream().filter(method.getDeclaringClass()::isAssignableFrom))
-                .map(Type::getDescriptor)
-                .toList();
+    /** Returns what a class declares or inherits, as far as that is the bean's code. */
+    Members membersOf(String name) {
+        return isOwn(name.replace('/', '.')) ? membersOf(load(name)) : NONE;
     }
 
-    /** Returns the class that declares one of the {@link #methods}. */
-    Class<?> ownerOf(MethodBody method) {
-        return Objects.requireNonNull(supertypes.get(method.owner()));
+    private Members membersOf(Class<?> owner) {
+        return inherited.computeIfAbsent(owner, _ -> {
+            Members all = new Members(new LinkedHashMap<>(), new HashMap<>());
+            for (Class<?> supertype : supertypesOf(owner)) {
+                declaredIn(supertype).methods().forEach(all.methods()::putIfAbsent);
+                declaredIn(supertype).fields().forEach(all.fields()::putIfAbsent);
+            }
+            return all;
+        });
     }
 
-    boolean isFromLibrary(MethodBody method) {
-        return !Objects.equals(
-                ownerOf(method).getProtectionDomain().getCodeSource(),
-                type.getProtectionDomain().getCodeSource());
+    /** Returns the method that a call runs whatever its receiver is, or null if that depends on the receiver. */
+    @Nullable
+    MethodBody resolve(Call call) {
+        MethodBody method = membersOf(call.owner()).methods().get(call.signature());
+        return method == null || (call.isVirtual() && !method.is(AccessFlag.PRIVATE)) ? null : method;
     }
 
-    /** Returns whether a method has an annotation whose name ends with a match of the given regular expression. */
-    boolean hasAnnotation(MethodBody method, String names) {
-        return annotations.getOrDefault(method.signature(), "").matches("(?s).*(" + names + ")\\(.*");
+    /** Returns the method that a call runs on the bean. */
+    @Nullable
+    MethodBody resolveOnBean(Call call) {
+        MethodBody fixed = resolve(call);
+        return fixed != null || !call.isVirtual() ? fixed : membersOf(type).methods().get(call.signature());
     }
 
-    /** Returns false if a class could not be read. */
-    boolean isComplete() {
-        return complete;
+    private boolean isOwn(String name) {
+        return !name.startsWith("java.")
+                && !name.matches(".*\\$(\\$SpringCGLIB|MockitoMock)\\$.*") // these have no class file
+                && supertypes.stream().anyMatch(outer -> (name + "$").startsWith(outer.getName() + "$"));
     }
 
-    /** Returns the methods of a supertype or of a class that is nested in one, and none for any other class. */
-    Map<String, MethodBody> methodsOf(String name) {
-        if (name.startsWith("java/")) {
-            return Map.of(); // the JDK may be newer than Spring's ASM
+    private Members declaredIn(Class<?> owner) {
+        return declared.computeIfAbsent(owner, _ -> isOwn(owner.getName()) ? read(owner) : NONE);
+    }
+
+    private Members read(Class<?> owner) {
+        // A continuation only resumes its Kotlin suspend function, which is not a new call.
+        if (String.valueOf(owner.getSuperclass()).endsWith(" kotlin.coroutines.jvm.internal.ContinuationImpl")) {
+            return NONE;
         }
-        return classes.computeIfAbsent(
-                name,
-                absent -> supertypes.entrySet().stream()
-                        .filter(outer -> name.equals(outer.getKey()) || name.startsWith(outer.getKey() + "$"))
-                        .findFirst()
-                        .map(outer -> read(outer.getValue(), name))
-                        .orElse(Map.of()));
-    }
-
-    private Map<String, MethodBody> read(Class<?> neighbor, String name) {
-        try (InputStream in = neighbor.getResourceAsStream("/" + name + ".class")) {
-            return MethodBody.readAll(in);
-        } catch (IOException | RuntimeException e) { // ASM reports what it does not support with unchecked exceptions
-            complete = false;
+        try (InputStream in = owner.getResourceAsStream(ClassUtils.getClassFileName(owner))) {
+            ClassModel model = ClassFile.of().parse(Objects.requireNonNull(in, "no class file").readAllBytes());
+            Members members = new Members(new LinkedHashMap<>(), new HashMap<>());
+            model.fields().forEach(field -> members.fields().put(field.fieldName().stringValue(), field));
+            for (MethodModel method : model.methods()) {
+                method.findAttribute(Attributes.code())
+                        .map(code -> new MethodBody(owner, method, code))
+                        .filter(body -> !onlyPublishes(body))
+                        .ifPresent(body -> members.methods().put(body.signature(), body));
+            }
+            return members;
+        } catch (IOException | RuntimeException e) { // the parser reports a malformed file with unchecked exceptions
             LOG.warn(
                     "cannot read the class {} ({}), so check yourself that {} does not call its own annotated methods",
-                    name.replace('/', '.'),
+                    owner.getName(),
                     e.toString(),
                     type.getName());
-            return Map.of();
+            return NONE;
         }
     }
 
-    /** Returns the method that a call on the bean runs. */
-    @Nullable
-    MethodBody resolve(int opcode, String owner, String signature) {
-        MethodBody own = methodsOf(owner).get(signature);
-        boolean virtual = opcode == Opcodes.INVOKEVIRTUAL || opcode == Opcodes.INVOKEINTERFACE;
-        if (own != null && (!virtual || own.is(Opcodes.ACC_PRIVATE) || signature.startsWith("<init>"))) {
-            return own;
-        }
-        return supertypes.keySet().stream()
-                .dropWhile(name -> !virtual && !name.equals(owner))
-                .map(name -> methodsOf(name).get(signature))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
+    /** Returns whether a method is a bridge that only makes an inherited method public. */
+    private static boolean onlyPublishes(MethodBody method) {
+        return method.is(AccessFlag.BRIDGE)
+                && method.calls().anyMatch(call -> call.signature().equals(method.signature()));
     }
 }

@@ -7,62 +7,63 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.springframework.asm.Type;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.annotation.AnnotationUtils;
 
 /**
- * A lock, an election or a job that an annotation names, in a form that can be compared before any call is made.
+ * A lock, an election or a job that a bean's code names, in a form that can be compared before any call is made.
  *
- * @param key the key's expression, with the values of a call in place of the parameters; empty if there is no key
+ * @param key the key's expression, with the IDs of a call's values in place of the parameters; empty if there is no key
+ * @param description names the lock as the source does, for messages
  */
-record DeclaredLock(String name, String key) {
-    /** Stands for a value that only the running application knows. */
-    static final String UNKNOWN = "#?";
+record DeclaredLock(String name, String key, String description) {
+    /** Stands for a part of a key that is never the same in two methods, or for a name that is computed. */
+    private static final String UNKNOWN = "#?";
 
     /** A variable, or a property of the root object that differs between methods. */
     private static final Pattern VARIABLE = Pattern.compile("#([\\p{L}\\w$]+)|(?<![\\w.'])(method(Name)?|args)\\b");
 
-    /** Returns the locks of a call, given the values in the slots of its receiver and its first arguments. */
+    /** Returns the locks of a call, given its receiver and its arguments. */
     static List<DeclaredLock> of(
-            ConfigurableBeanFactory beans, Method method, Class<? extends Annotation> annotation, List<String> slots) {
+            ConfigurableBeanFactory beans,
+            Method method,
+            Class<? extends Annotation> annotation,
+            List<Value> operands) {
         List<DeclaredLock> locks = new ArrayList<>();
         for (Annotation found : Annotated.all(method, annotation)) {
             Map<String, ?> attributes = AnnotationUtils.getAnnotationAttributes(found);
-            String name = String.valueOf(attributes.get(attributes.containsKey("name") ? "name" : "value"));
+            String name = Annotated.resolve(
+                    beans, String.valueOf(attributes.get(attributes.containsKey("name") ? "name" : "value")));
             String[] keys = attributes.get("keys") instanceof String[] several && several.length > 0
                     ? several
                     : new String[] {attributes.get("key") instanceof String one ? one : ""};
             for (String key : keys) {
-                String bound = VARIABLE.matcher(key.strip())
-                        .replaceAll(variable -> Matcher.quoteReplacement(valueOf(variable.group(1), method, slots)));
-                locks.add(new DeclaredLock(Annotated.resolve(beans, name), bound));
+                String bound = VARIABLE.matcher(key.strip().replace("#root.", "")).replaceAll(variable -> {
+                    int index = Annotated.parameterIndex(method, String.valueOf(variable.group(1)));
+                    return Matcher.quoteReplacement(index < 0 ? UNKNOWN : quote(operands.get(index + 1).id()));
+                });
+                locks.add(new DeclaredLock(name, bound, "'" + name + "'" + (key.isEmpty() ? "" : " for " + key)));
             }
         }
         return locks;
     }
 
-    private static String valueOf(String variable, Method method, List<String> slots) {
-        int index = Annotated.parameterIndex(method, String.valueOf(variable));
-        int slot = 1;
-        for (int i = 0; i < index; i++) {
-            slot += Type.getType(method.getParameterTypes()[i]).getSize();
-        }
-        return index >= 0 && slot < slots.size() ? slots.get(slot) : UNKNOWN;
+    /** Returns a lock of {@code LockTemplate}, given its name if that is a constant, and the ID of its key if it has one. */
+    static DeclaredLock ofTemplate(@Nullable String name, String key) {
+        return name == null
+                ? new DeclaredLock(UNKNOWN, "", "a lock of LockTemplate whose name is not a constant")
+                : new DeclaredLock(
+                        name,
+                        key.isEmpty() ? "" : quote(key),
+                        "'" + name + "'" + (key.isEmpty() ? "" : " for the key that LockTemplate gets"));
     }
 
-    static boolean isSlot(String value) {
-        return value.matches("#\\d+");
+    private static String quote(String id) {
+        return "{" + id + "}";
     }
 
     boolean isAmong(List<DeclaredLock> held) {
-        return !key.contains(UNKNOWN) && held.contains(this);
-    }
-
-    /** Returns false if each held lock has another name, or takes its key from another parameter, or only one has a key. */
-    boolean mayBeAmong(List<DeclaredLock> held) {
-        return held.stream()
-                .filter(other -> other.name.equals(name) && other.key.isEmpty() == key.isEmpty())
-                .anyMatch(other -> other.equals(this) || !isSlot(other.key) || !isSlot(key));
+        return !key.contains(UNKNOWN) && held.stream().anyMatch(other -> other.name.equals(name) && other.key.equals(key));
     }
 }

@@ -1,119 +1,146 @@
 package dev.baton.spring.intercept;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
+import java.lang.classfile.AttributedElement;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.Instruction;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.attribute.CodeAttribute;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.LoadInstruction;
+import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.AccessFlag;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import org.springframework.asm.ClassReader;
-import org.springframework.asm.ClassVisitor;
-import org.springframework.asm.Handle;
-import org.springframework.asm.MethodVisitor;
-import org.springframework.asm.Opcodes;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/**
- * The calls in the bytecode of a method.
- *
- * @param owner the internal name of the declaring class
- * @param signature the name of the method, followed by its descriptor
- * @param assignments the {@linkplain Origins origin} of the value that the method gives a field, by the field's own origin
- */
-record MethodBody(String owner, int access, String signature, List<Call> calls, Map<String, String> assignments) {
+/** The bytecode of a method. */
+final class MethodBody {
+    private final Class<?> owner;
+    private final MethodModel model;
+    private final List<Step> steps;
+
     /**
-     * A call, or the creation of a lambda or a method reference.
+     * An instruction.
      *
-     * @param operands the {@linkplain Origins origins} of the receiver and the arguments, one for each slot. For a
-     *     lambda, only those that it captures
+     * @param operands for each operand, the positions of the steps that may have produced it. {@code ~i} stands for the
+     *     parameter {@code i}, where the receiver is the first
      */
-    record Call(int opcode, String owner, String signature, List<String> operands, boolean lambda) {}
+    record Step(Instruction instruction, List<Set<Integer>> operands) {}
 
-    /** Reads a class file, and returns its methods by signature. */
-    static Map<String, MethodBody> readAll(InputStream classFile) throws IOException {
-        ClassReader original = new ClassReader(classFile);
-        Map<String, MethodBody> bodies = new LinkedHashMap<>();
-        ClassVisitor methods = new ClassVisitor(Opcodes.ASM9) {
-            @Override
-            public MethodVisitor visitMethod(
-                    int access, String signature, String slots, @Nullable String generic, String @Nullable [] thrown) {
-                var body = new MethodBody(
-                        original.getClassName(), access, signature, new ArrayList<>(), new LinkedHashMap<>());
-                bodies.put(signature, body);
-                return new Collector(body);
-            }
-        };
-        Origins.trace(original).accept(methods, ClassReader.EXPAND_FRAMES);
-        // A continuation only resumes its Kotlin suspend function, which is not a new call.
-        if ("kotlin/coroutines/jvm/internal/ContinuationImpl".equals(original.getSuperName())) {
-            bodies.values().forEach(body -> body.calls.clear());
+    /**
+     * The method that an instruction or a method reference names.
+     *
+     * @param owner the internal name of its class
+     */
+    record Call(String owner, String name, MethodTypeDesc type, boolean isStatic, boolean isVirtual) {
+        static Call of(InvokeInstruction call) {
+            boolean isStatic = call.opcode() == Opcode.INVOKESTATIC;
+            return of(call.method(), isStatic, !isStatic && call.opcode() != Opcode.INVOKESPECIAL);
         }
-        // Leave out the bridges that only make an inherited method public.
-        bodies.values()
-                .removeIf(body -> body.is(Opcodes.ACC_BRIDGE)
-                        && body.calls.stream().anyMatch(call -> call.signature.equals(body.signature)));
-        return bodies;
+
+        static Call of(MemberRefEntry method, boolean isStatic, boolean isVirtual) {
+            MethodTypeDesc type = MethodTypeDesc.ofDescriptor(method.type().stringValue());
+            return new Call(method.owner().asInternalName(), method.name().stringValue(), type, isStatic, isVirtual);
+        }
+
+        String signature() {
+            return name + type.descriptorString();
+        }
+
+        int operandCount() {
+            return type.parameterCount() + (isStatic ? 0 : 1);
+        }
+
+        boolean isConstructor() {
+            return name.equals("<init>");
+        }
+
+        @Override
+        public String toString() {
+            return owner + "." + signature();
+        }
     }
 
-    boolean is(int flags) {
-        return (access & flags) != 0;
+    MethodBody(Class<?> owner, MethodModel model, CodeAttribute code) {
+        this.owner = owner;
+        this.model = model;
+        this.steps = DataFlow.of(code, model.methodTypeSymbol(), is(AccessFlag.STATIC));
+    }
+
+    /** Returns whether a method or a field has an annotation whose name ends with a match of a regular expression. */
+    static boolean hasAnnotation(AttributedElement member, String names) {
+        return member.findAttribute(Attributes.runtimeVisibleAnnotations()).stream()
+                .flatMap(attribute -> attribute.annotations().stream())
+                .anyMatch(annotation -> annotation.className().stringValue().matches(".*(" + names + ");"));
+    }
+
+    boolean hasAnnotation(String names) {
+        return hasAnnotation(model, names);
+    }
+
+    Class<?> owner() {
+        return owner;
     }
 
     String name() {
-        return signature.substring(0, signature.indexOf('('));
+        return model.methodName().stringValue();
     }
 
-    /** Fills a body from the traced copy of its method, in which a frame precedes each call and each assignment. */
-    private static final class Collector extends MethodVisitor {
-        private final MethodBody body;
-        private List<String> stack = List.of();
+    /** Returns the method's name, followed by its descriptor. */
+    String signature() {
+        return name() + model.methodType().stringValue();
+    }
 
-        Collector(MethodBody body) {
-            super(Opcodes.ASM9);
-            this.body = body;
-        }
+    int operandCount() {
+        return model.methodTypeSymbol().parameterCount() + (is(AccessFlag.STATIC) ? 0 : 1);
+    }
 
-        @Override
-        public void visitFrame(int type, int localCount, Object[] locals, int depth, Object[] values) {
-            stack = new ArrayList<>();
-            for (Object value : Arrays.copyOf(values, depth)) {
-                stack.add(value.toString());
-                if (value.equals(Opcodes.LONG) || value.equals(Opcodes.DOUBLE)) {
-                    stack.add(value.toString());
-                }
+    boolean is(AccessFlag flag) {
+        return model.flags().has(flag);
+    }
+
+    List<Step> steps() {
+        return steps;
+    }
+
+    /** Returns whether a step uses what a later one has produced. */
+    boolean hasLoop() {
+        return IntStream.range(0, steps.size())
+                .anyMatch(at -> steps.get(at).operands().stream().flatMap(Set::stream).anyMatch(from -> from > at));
+    }
+
+    Stream<Call> calls() {
+        return steps.stream()
+                .map(Step::instruction)
+                .filter(InvokeInstruction.class::isInstance)
+                .map(instruction -> Call.of((InvokeInstruction) instruction));
+    }
+
+    /** Returns which of its parameters a constructor stores in a field, or -1. */
+    int parameterStoredIn(String field) {
+        for (Step step : steps) {
+            if (step.instruction() instanceof FieldInstruction store
+                    && store.opcode() == Opcode.PUTFIELD
+                    && store.name().equalsString(field)) {
+                return parameterOf(step.operands().getLast());
             }
         }
+        return -1;
+    }
 
-        private List<String> top(int slots) {
-            return stack.subList(stack.size() - slots, stack.size());
+    private int parameterOf(Set<Integer> producers) {
+        if (producers.size() != 1) {
+            return -1;
         }
-
-        @Override
-        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean ofInterface) {
-            int slots = Origins.slots(descriptor, opcode == Opcodes.INVOKESTATIC);
-            body.calls.add(new Call(opcode, owner, name + descriptor, top(slots), false));
+        int at = producers.iterator().next();
+        if (at < 0) {
+            return ~at;
         }
-
-        @Override
-        public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-            if (bootstrap.getOwner().endsWith("/LambdaMetafactory") && arguments[1] instanceof Handle target) {
-                int opcode = switch (target.getTag()) {
-                    case Opcodes.H_INVOKESTATIC -> Opcodes.INVOKESTATIC;
-                    case Opcodes.H_INVOKESPECIAL -> Opcodes.INVOKESPECIAL;
-                    default -> Opcodes.INVOKEVIRTUAL;
-                };
-                List<String> captured = top(Origins.slots(descriptor, true));
-                body.calls.add(
-                        new Call(opcode, target.getOwner(), target.getName() + target.getDesc(), captured, true));
-            }
-        }
-
-        @Override
-        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-            if (opcode == Opcodes.PUTFIELD) {
-                body.assignments.put(Origins.ofField(owner, name), top(1).get(0));
-            }
-        }
+        Step step = steps.get(at);
+        return step.instruction() instanceof LoadInstruction ? parameterOf(step.operands().getFirst()) : -1;
     }
 }

@@ -10,7 +10,17 @@ import dev.baton.spring.job.BatonJobAutoConfiguration;
 import dev.baton.spring.leader.BatonLeaderAutoConfiguration;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.spring.lock.LockTemplate;
+import jakarta.annotation.PostConstruct;
 import java.io.InputStream;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+import org.springframework.aop.framework.AopContext;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.context.annotation.Lazy;
+import reactor.core.scheduler.Schedulers;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -30,7 +40,7 @@ import org.springframework.validation.Errors;
 import org.springframework.validation.Validator;
 import reactor.core.publisher.Mono;
 
-/** A call from the same object is refused if it skips a lock, causes a warning if it may, and is otherwise accepted. */
+/** A call from the same object is refused, unless its caller is shown to hold the lock. */
 @ExtendWith(OutputCaptureExtension.class)
 @SuppressWarnings({"UnusedMethod", "UnusedVariable"})
 class SelfInvocationsTest {
@@ -164,6 +174,171 @@ class SelfInvocationsTest {
         }
     }
 
+    static class Boxed {
+        public void handle(Duration order) {
+            deposit(order.toSeconds());
+        }
+
+        @ClusterLock(name = "account", key = "#p0")
+        public void deposit(Long id) {}
+    }
+
+    static class Fluent extends Bank {
+        public void work() {
+            checked().deposit(1, 7);
+        }
+
+        Fluent checked() {
+            return this;
+        }
+    }
+
+    static class InAField extends Bank {
+        private Bank self;
+
+        public void work() {
+            self.deposit(1, 7);
+        }
+
+        @PostConstruct
+        void start() {
+            self = this;
+        }
+    }
+
+    static class InAStaticField extends Bank {
+        private static Bank instance;
+
+        public static void work() {
+            instance.deposit(1, 7);
+        }
+
+        static void register(Bank bank) {
+            instance = bank;
+        }
+
+        @PostConstruct
+        void start() {
+            register(this);
+        }
+    }
+
+    static class SuperWithOtherKey extends Bank {
+        @Override
+        public void deposit(double amount, long id) {
+            super.deposit(amount, id + 1);
+        }
+    }
+
+    static class ProtectedHelper extends Bank {
+        @ClusterLock(name = "account", key = "#p0")
+        public void open(long id) {
+            hook(id);
+        }
+
+        protected void hook(long id) {
+            deposit(1, id);
+        }
+    }
+
+    static class ComputedKey extends Bank {
+        @ClusterLock(name = "account", key = "#p0")
+        public void work(String id) {
+            deposit(1, Long.parseLong(id));
+        }
+    }
+
+    static class EitherObject extends Bank {
+        public void work(Bank proxy) {
+            (proxy == null ? this : proxy).deposit(1, 7);
+        }
+    }
+
+    static class OtherKeyInCode extends Bank {
+        public void work(LockTemplate locks, long from, long to) {
+            locks.run("account", from, () -> deposit(1, to));
+        }
+    }
+
+    static class OtherElementInCode extends Bank {
+        public void work(LockTemplate locks, long[] ids) {
+            each(ids, from -> locks.run("account", from, () -> each(ids, to -> deposit(1, to))));
+        }
+
+        private void each(long[] ids, LongConsumer work) {
+            for (long id : ids) {
+                work.accept(id);
+            }
+        }
+    }
+
+    static class LockInCodeIsNoElection {
+        public void work(LockTemplate locks) {
+            locks.run("x", this::lead);
+        }
+
+        @LeaderOnly("x")
+        public void lead() {}
+    }
+
+    static class OnAVirtualThread extends Bank {
+        @ClusterLock(name = "account", key = "#p0")
+        public void work(long id) {
+            Thread.startVirtualThread(() -> deposit(1, id));
+        }
+    }
+
+    static class ReturnsItsWork extends Bank {
+        @ClusterLock(name = "account", key = "#p0")
+        public Runnable work(long id) {
+            return () -> deposit(1, id);
+        }
+    }
+
+    static class KeepsItsWork extends Bank {
+        Runnable pending;
+
+        @ClusterLock(name = "account", key = "#p0")
+        public void work(long id) {
+            pending = () -> deposit(1, id);
+        }
+    }
+
+    static class DropsItsFuture extends Futures {
+        @ClusterLock(name = "x")
+        public void work() {
+            var unused = deposit();
+        }
+    }
+
+    static class ContinuesAFuture extends Bank {
+        @ClusterLock(name = "account", key = "#p1")
+        public void work(CompletableFuture<Double> later, long id) {
+            var unused = later.thenAccept(amount -> deposit(amount, id));
+        }
+    }
+
+    static class Subscribes extends Bank {
+        @ClusterLock(name = "account", key = "#p1")
+        public void work(Mono<Double> later, long id) {
+            later.doOnNext(amount -> deposit(amount, id)).log().subscribe();
+        }
+    }
+
+    static class RecursesWithOtherKey extends Bank {
+        @ClusterLock(name = "account", key = "#p0")
+        public void work(long id) {
+            visit(id);
+        }
+
+        private void visit(long id) {
+            deposit(1, id);
+            if (id > 1) {
+                visit(id / 2);
+            }
+        }
+    }
+
     @Test
     void aFinalMethodBypassesAnInterfaceBasedProxy() {
         runner.withPropertyValues("spring.aop.proxy-target-class=false")
@@ -187,6 +362,24 @@ class SelfInvocationsTest {
         "WithoutKey, WithoutKey.open calls deposit",
         "Generic, Handler.handleAll calls handle",
         "JobAtStartup, JobAtStartup.start calls reload",
+        "Boxed, Boxed.handle calls deposit",
+        "SuperWithOtherKey, SuperWithOtherKey.deposit calls deposit",
+        "ProtectedHelper, ProtectedHelper.hook calls deposit",
+        "LockInCodeIsNoElection, LockInCodeIsNoElection.work calls lead",
+        "Fluent, Fluent.work calls deposit",
+        "InAField, InAField.work calls deposit",
+        "InAStaticField, InAStaticField.work calls deposit",
+        "ComputedKey, ComputedKey.work calls deposit",
+        "EitherObject, EitherObject.work calls deposit",
+        "OtherKeyInCode, OtherKeyInCode.work calls deposit",
+        "OtherElementInCode, OtherElementInCode.work calls deposit",
+        "OnAVirtualThread, OnAVirtualThread.work calls deposit",
+        "ReturnsItsWork, ReturnsItsWork.work calls deposit",
+        "KeepsItsWork, KeepsItsWork.work calls deposit",
+        "DropsItsFuture, DropsItsFuture.work calls deposit",
+        "ContinuesAFuture, ContinuesAFuture.work calls deposit",
+        "Subscribes, Subscribes.work calls deposit",
+        "RecursesWithOtherKey, RecursesWithOtherKey.work calls deposit",
     })
     void aCallThatSkipsALockIsRefused(String type, String call) throws ClassNotFoundException {
         runner.withBean(Class.forName(getClass().getName() + "$" + type))
@@ -196,7 +389,25 @@ class SelfInvocationsTest {
                         .hasMessageContaining(call)
                         .isInstanceOfSatisfying(
                                 BatonConfigurationException.class,
-                                e -> assertThat(e.action()).contains("@Lazy", "LockTemplate")));
+                                e -> assertThat(e.action()).contains("@Lazy", "private method")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            OtherName        | needs 'account' for #p1, but it holds 'customer' for #p0 | keys
+            OtherKey         | holds 'account' for #p0, and the call's key is another   | keys
+            OnAVirtualThread | can run on another thread                                | @Lazy
+            ProtectedHelper  | holds no such lock                                       | make it private
+            """)
+    void theRefusalNamesBothLocks(String type, String cause, String remedy) throws ClassNotFoundException {
+        runner.withBean(Class.forName(getClass().getName() + "$" + type))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContaining(cause)
+                        .isInstanceOfSatisfying(
+                                BatonConfigurationException.class,
+                                e -> assertThat(e.action()).contains(remedy)));
     }
 
     static class ThroughTheProxy extends Bank {
@@ -220,7 +431,6 @@ class SelfInvocationsTest {
         public void book(Long account, List<Double> amounts) {
             deposit(1, account);
             amounts.forEach(amount -> helper(account, amount));
-            hook(account);
             amounts.forEach(new Consumer<>() {
                 @Override
                 public void accept(Double amount) {
@@ -231,10 +441,6 @@ class SelfInvocationsTest {
 
         private void helper(long id, double amount) {
             deposit(amount, id);
-        }
-
-        protected void hook(long id) {
-            deposit(1, id);
         }
 
         @ClusterLock(
@@ -252,23 +458,12 @@ class SelfInvocationsTest {
 
         @Override
         public void deposit(double amount, long id) {
-            super.deposit(amount, Math.abs(id));
-        }
-    }
-
-    interface Step {
-        void run();
-
-        default Step twice() {
-            return () -> {
-                run();
-                run();
-            };
+            super.deposit(Math.abs(amount), id);
         }
     }
 
     @Configuration
-    static class SameElection implements Step {
+    static class SameElection implements Runnable {
         @LeaderOnly("x")
         public void all() {
             run();
@@ -312,59 +507,101 @@ class SelfInvocationsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            classes = {
-                FinalTemplate.class,
-                WaitsForItsFuture.class,
-                ThroughTheProxy.class,
-                SameLock.class,
-                Overriding.class,
-                SameElection.class
-            })
-    void aCallThatHasItsLockStartsWithoutAWarning(Class<?> type, CapturedOutput output) {
-        runner.withUserConfiguration(type).run(context -> assertThat(context).hasNotFailed());
+    static class OtherReceivers extends Bank {
+        @Autowired(required = false)
+        @Lazy
+        private OtherReceivers self = this; // for unit tests
 
-        assertThat(output).doesNotContain("may bypass", "cannot read");
-    }
-
-    static class ComputedKey extends Bank {
-        @ClusterLock(name = "account", key = "#p0")
-        public void work(String id) {
-            deposit(1, Long.parseLong(id));
-        }
-    }
-
-    static class EitherObject extends Bank {
-        public void work(Bank proxy) {
-            (proxy == null ? this : proxy).deposit(1, 7);
+        public void work(ObjectProvider<Bank> provider, UnaryOperator<Bank> wrapper) {
+            self.deposit(1, 7);
+            ((Bank) AopContext.currentProxy()).deposit(1, 7);
+            provider.getObject().deposit(1, 7);
+            provider.ifAvailable(bank -> bank.deposit(1, 7));
+            wrapper.apply(this).deposit(1, 7);
         }
     }
 
     static class LockedInCode extends Bank {
-        public void work(LockTemplate locks, long id) {
-            locks.run("account", id, () -> deposit(1, id));
+        private final long house = System.nanoTime();
+
+        public void work(LockTemplate locks, List<Long> ids, int small) {
+            for (Long id : ids) {
+                locks.withTimeout(Duration.ZERO).tryRun("account", id, () -> deposit(1, id));
+            }
+            locks.run("account", small, () -> deposit(1, small));
+            locks.run("account", house, () -> deposit(1, house));
+            locks.run("account", 7, () -> deposit(1, 7));
+            long last = ids.isEmpty() ? 0 : ids.getLast();
+            withAccount(locks, last, () -> withAccount(locks, small, () -> both(last, small)));
+            locks.run("account", LockTemplate.keys(last, small), () -> both(small, last));
+        }
+
+        private void withAccount(LockTemplate locks, long id, Runnable work) {
+            locks.run("account", id, Objects.requireNonNull(work));
+        }
+
+        private void both(long from, long to) {
+            deposit(-1, from);
+            deposit(1, to);
         }
     }
 
-    static class OnAnotherThread extends Bank {
+    static class BesideAnExecutor extends Bank {
         @ClusterLock(name = "account", key = "#p1")
-        public void work(Executor pool, long id) {
-            pool.execute(() -> deposit(1, id));
+        public void work(Executor pool, long id, List<Double> amounts) {
+            List<String> receipts = amounts.stream()
+                    .map(amount -> {
+                        deposit(amount, id);
+                        return "paid " + amount;
+                    })
+                    .toList();
+            pool.execute(() -> amounts.add((double) receipts.size()));
+            Mono.just(receipts).subscribe();
         }
     }
 
-    static class DropsItsFuture extends Futures {
-        @ClusterLock(name = "x")
-        public void work() {
-            var unused = deposit();
-        }
-    }
-
-    static class Subscribes extends Bank {
+    static class ReturnsItsPublisher extends Bank {
         @ClusterLock(name = "account", key = "#p1")
-        public void work(Mono<Double> later, long id) {
-            later.subscribe(amount -> deposit(amount, id));
+        public Mono<Double> work(Mono<Double> later, long id) {
+            return later.doOnNext(amount -> deposit(amount, id)).subscribeOn(Schedulers.boundedElastic());
+        }
+    }
+
+    static class Recurses extends Bank {
+        @ClusterLock(name = "account", key = "#p0")
+        public void work(long id) {
+            repeat(9, () -> deposit(1, id));
+        }
+
+        private void repeat(int times, Runnable work) {
+            if (times == 0) {
+                work.run();
+                return;
+            }
+            repeat(times - 1, () -> {
+                work.run();
+                work.run();
+            });
+        }
+    }
+
+    static class OverridesWithItsOwnLock extends Bank {
+        @Override
+        @ClusterLock(name = "savings", key = "#p1")
+        public void deposit(double amount, long id) {
+            super.deposit(amount, id);
+        }
+    }
+
+    static class Store {
+        public void save(String name) {}
+    }
+
+    static class LocksWhatItInherits extends Store {
+        @Override
+        @ClusterLock(name = "names", key = "#p0")
+        public void save(String name) {
+            super.save(name.strip());
         }
     }
 
@@ -389,31 +626,29 @@ class SelfInvocationsTest {
         public void validate(Object target, Errors errors) {}
     }
 
-    @Test
-    void aCallThatOtherCodeMayMakeCausesAWarning(CapturedOutput output) {
-        runner.withBean(HandsItselfOver.class)
-                .withBean(LibraryDefault.class)
-                .run(context -> assertThat(context).hasNotFailed());
-
-        assertThat(output)
-                .contains("HandsItselfOver.work passes this to java.util.concurrent.Executor, which may bypass")
-                .contains("Validator.validateObject calls validate, which may bypass");
-    }
-
     @ParameterizedTest
     @ValueSource(
             classes = {
-                DropsItsFuture.class,
-                Subscribes.class,
-                ComputedKey.class,
-                EitherObject.class,
+                OtherReceivers.class,
                 LockedInCode.class,
-                OnAnotherThread.class
+                BesideAnExecutor.class,
+                ReturnsItsPublisher.class,
+                Recurses.class,
+                OverridesWithItsOwnLock.class,
+                LocksWhatItInherits.class,
+                HandsItselfOver.class,
+                LibraryDefault.class,
+                FinalTemplate.class,
+                WaitsForItsFuture.class,
+                ThroughTheProxy.class,
+                SameLock.class,
+                Overriding.class,
+                SameElection.class
             })
-    void aDoubtfulCallCausesAWarning(Class<?> type, CapturedOutput output) {
-        runner.withBean(type).run(context -> assertThat(context).hasNotFailed());
+    void aCallThatHasItsLockStartsWithoutAWarning(Class<?> type, CapturedOutput output) {
+        runner.withUserConfiguration(type).run(context -> assertThat(context).hasNotFailed());
 
-        assertThat(output).contains(type.getSimpleName() + ".work calls deposit, which may bypass @ClusterLock");
+        assertThat(output).doesNotContain("WARN");
     }
 
     @Test
