@@ -55,7 +55,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>The annotation is applied through a Spring proxy, so startup fails if the method is private, static or final, or
  * if its class is final. It also fails if the bean has no proxy, or calls the method on {@code this} without holding the
- * same lock. To lock there, or only part of a method, use {@code LockTemplate}.
+ * same lock and passing its key on unchanged. To lock there, or only part of a method, use {@code LockTemplate}.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

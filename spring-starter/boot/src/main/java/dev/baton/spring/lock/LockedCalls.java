@@ -84,8 +84,10 @@ final class LockedCalls implements CallLocks, RecipeSource {
     @Nullable
     Object invokeTask(LeaseScope.Call task, List<String> paths, @Nullable Duration timeout, LockOptions.Layout layout)
             throws Throwable {
+        // Check at the first call, because every application has the template, whether it uses it or not.
         if (!openInViewChecked) {
-            checkOpenInView();
+            OpenInView.requireExplicitAtCall(factory);
+            openInViewChecked = true;
         }
         if (paths.isEmpty()) {
             return task.run();
@@ -94,17 +96,6 @@ final class LockedCalls implements CallLocks, RecipeSource {
         TransactionState transaction = TransactionState.outsideTests();
         request.check(CallKind.NESTED_TASK, transaction, request.paths().get(0));
         return invokeOnThisThread(request, CallKind.TASK, transaction, null, task);
-    }
-
-    /** Checks at the first call, because every application has the template, whether it uses it or not. */
-    private void checkOpenInView() {
-        try {
-            OpenInView.requireExplicit(factory);
-            openInViewChecked = true;
-        } catch (BatonConfigurationException e) {
-            throw new IllegalStateException(
-                    e.getMessage() + ". " + e.action(), e); // only startup would print the action
-        }
     }
 
     private LockRequest request(

@@ -85,7 +85,8 @@ public final class BatonLockProvider implements ExtensibleLockProvider, AutoClos
         }
         try {
             // Do not refuse a transaction. Depending on the order of two advisors, it encloses a @Transactional task.
-            LockHandle handle = Mutex.on(RecipeContext.withoutLockCheck(client), path)
+            boolean inTransaction = TransactionState.outsideTests() != TransactionState.NONE;
+            LockHandle handle = Mutex.on(inTransaction ? RecipeContext.withoutLockCheck(client) : client, path)
                     .tryAcquire()
                     .orElse(null);
             if (handle == null) {

@@ -4,8 +4,8 @@ import dev.baton.spring.intercept.Annotated;
 import dev.baton.spring.intercept.GuardedCall;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.scheduling.annotation.AsyncAnnotationBeanPostProcessor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
@@ -20,8 +20,6 @@ import org.springframework.transaction.interceptor.TransactionAttribute;
  * listener throws, so the publisher would see success.
  */
 public final class ListenerCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(ListenerCheck.class);
-
     private ListenerCheck() {}
 
     /** Checks a method that takes a lock because of the given annotation. */
@@ -43,15 +41,21 @@ public final class ListenerCheck {
                             + " @Transactional(propagation = NOT_SUPPORTED). If the publisher holds the lock, remove @"
                             + annotation.getSimpleName() + ".");
         }
-        // Only warn, because many applications turn @Async off in their tests.
-        if (!beans.containsBean(TaskManagementConfigUtils.ASYNC_ANNOTATION_PROCESSOR_BEAN_NAME)
-                && !beans.containsBean(TaskManagementConfigUtils.ASYNC_EXECUTION_ASPECT_BEAN_NAME)) {
-            LOG.warn(
-                    "@Async has no effect on the listener {}.{}, so its lock will be refused, and its events dropped."
-                            + " Add @EnableAsync to a configuration class.",
-                    type.getName(),
-                    method.getName());
+        if (!isAsyncEnabled(beans)) {
+            throw Annotated.refusal(
+                    annotation,
+                    method,
+                    "@Async has no effect on this @TransactionalEventListener, so the lock would be refused, and each"
+                            + " event dropped",
+                    "Add @EnableAsync to a configuration class, in tests too. To run the listener on the publisher's"
+                            + " thread, give it a transaction with REQUIRES_NEW.");
         }
+    }
+
+    private static boolean isAsyncEnabled(BeanFactory beans) {
+        return beans.containsBean(TaskManagementConfigUtils.ASYNC_EXECUTION_ASPECT_BEAN_NAME)
+                || (beans instanceof ListableBeanFactory all
+                        && all.getBeanNamesForType(AsyncAnnotationBeanPostProcessor.class, true, false).length > 0);
     }
 
     private static boolean isCalledInEndedTransaction(Class<?> type, Method method) {

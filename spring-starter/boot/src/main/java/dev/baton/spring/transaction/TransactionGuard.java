@@ -83,8 +83,10 @@ public final class TransactionGuard implements BeanPostProcessor, PriorityOrdere
     /** Returns whether the bean is a transaction manager that had no listener yet. */
     private boolean guard(ConfigurableBeanFactory owner, String name, @Nullable Object bean) {
         if (bean instanceof BatonClient client && !RecipeContext.isMock(client)) {
-            RecipeContext.of(client)
-                    .setLockCheck(path -> CallKind.MUTEX.check(TransactionState.outsideTests(), "the lock " + path));
+            RecipeContext.of(client).setLockCheck(path -> {
+                CallKind.MUTEX.check(TransactionState.outsideTests(), "the lock " + path);
+                OpenInView.requireExplicitInRequest(beans);
+            });
         }
         // A TransactionManagementConfigurer may give the interceptor a manager that is not a bean.
         if (bean instanceof TransactionAspectSupport interceptor

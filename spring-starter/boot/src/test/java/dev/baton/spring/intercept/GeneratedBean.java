@@ -41,16 +41,16 @@ final class GeneratedBean {
             locks.call("account", LockTemplate.keys(a, b), () -> { BODY return a; });
             locks.tryRun("account", KEY, new Runnable() { public void run() { BODY } });
             withAccount(KEY, () -> { BODY });
-            Runnable r$ = () -> { BODY }; withAccount(KEY, r$); if (flag) r$.run();
-            join(Thread.startVirtualThread(() -> { BODY }));
-            join(Thread.ofPlatform().start(() -> { BODY }));
-            Thread t$ = new Thread() { public void run() { BODY } }; t$.start(); join(t$);
+            Runnable r$ = () -> { BODY }; withAccount(KEY, r$); r$.run();
+            await(Thread.startVirtualThread(() -> { BODY }));
+            await(Thread.ofPlatform().start(() -> { BODY }));
+            Thread t$ = new Thread() { public void run() { BODY } }; t$.start(); await(t$);
             CompletableFuture.runAsync(() -> { BODY }, pool).join();
-            var f$ = new FutureTask<>(() -> { BODY return 1; }); pool.execute(f$); get(f$);
-            var l$ = new ArrayList<Runnable>(); l$.add(() -> { BODY }); for (Runnable r$ : l$) get(pool.submit(r$));
-            Stream.of(1).<Runnable>map(x$ -> () -> { BODY }).map(pool::submit).toList().forEach(Base::get);
+            var f$ = new FutureTask<>(() -> { BODY return 1; }); pool.execute(f$); await(f$);
+            var l$ = new ArrayList<Runnable>(); l$.add(() -> { BODY }); for (Runnable r$ : l$) await(pool.submit(r$));
+            Stream.of(1).<Runnable>map(x$ -> () -> { BODY }).map(pool::submit).toList().forEach(Base::await);
             inBackground(() -> { BODY });
-            var f$ = new CompletableFuture<>(); Mono.fromRunnable(() -> { BODY }).subscribeOn(scheduler).subscribe(null, null, () -> f$.complete(1)); get(f$);
+            var f$ = new CompletableFuture<>(); Mono.fromRunnable(() -> { BODY }).subscribeOn(scheduler).subscribe(null, null, () -> f$.complete(1)); await(f$);
             HELPER(a, b, flag);
             HELPER(b, a, flag);
             HELPER(a, a + 100, flag);
@@ -100,14 +100,14 @@ final class GeneratedBean {
                 @ClusterLock(name = "account", key = "#p1") public void depositAmount(double amount, long id) { note(id); }
 
                 static void note(long id) { calls.incrementAndGet(); if (!RecordedLocks.isHeld("account:" + id)) misses.incrementAndGet(); }
-                static void join(Thread thread) { try { thread.join(); } catch (Exception e) { throw new AssertionError(e); } }
-                static void get(Future<?> task) { try { task.get(); } catch (Exception e) { throw new AssertionError(e); } }
+                static void await(Thread thread) { try { thread.join(); } catch (Exception e) { throw new AssertionError(e); } }
+                static void await(Future<?> task) { try { task.get(); } catch (Exception e) { throw new AssertionError(e); } }
                 static Base same(Base base) { return base; }
                 Base me() { return me; }
                 Base fluent(long id) { return this; }
                 void twice(Runnable work) { work.run(); work.run(); }
                 void withAccount(long id, Runnable work) { locks.run("account", id, work); }
-                void inBackground(Runnable work) { get(pool.submit(work)); }
+                void inBackground(Runnable work) { await(pool.submit(work)); }
             }
 
             class Proxy extends Base {

@@ -648,7 +648,7 @@ class SelfInvocationsTest {
     void aCallThatHasItsLockStartsWithoutAWarning(Class<?> type, CapturedOutput output) {
         runner.withUserConfiguration(type).run(context -> assertThat(context).hasNotFailed());
 
-        assertThat(output).doesNotContain("WARN");
+        assertThat(output).doesNotContain("d.b.s.intercept");
     }
 
     @Test

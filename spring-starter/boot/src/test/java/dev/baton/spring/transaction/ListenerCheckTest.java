@@ -24,9 +24,9 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.scheduling.annotation.AsyncAnnotationBeanPostProcessor;
 import reactor.core.publisher.Mono;
 
-@ExtendWith(OutputCaptureExtension.class)
 class ListenerCheckTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(
@@ -118,17 +118,27 @@ class ListenerCheckTest {
     static class Asynchronous {}
 
     @Test
-    void listenersThatCanTakeTheLockAreAccepted(CapturedOutput output) {
+    void listenersThatCanTakeTheLockAreAccepted() {
         runner.withUserConfiguration(
                         Asynchronous.class, Usable.class, AsyncClass.class, InheritsAsync.class, Suspending.class)
                 .run(context -> assertThat(context).hasNotFailed());
-        assertThat(output).doesNotContain("@EnableAsync");
     }
 
-    /** Many applications turn {@code @Async} off in their tests, which must still start. */
     @Test
-    void asyncWithoutEnableAsyncCausesAWarning(CapturedOutput output) {
-        runner.withBean(AsyncClass.class).run(context -> assertThat(context).hasNotFailed());
-        assertThat(output).contains("AsyncClass.on", "@EnableAsync");
+    void asyncWithoutEnableAsyncFailsTheStart() {
+        runner.withBean(AsyncClass.class)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .isInstanceOfSatisfying(
+                                BatonConfigurationException.class,
+                                e -> assertThat(e.action()).contains("@EnableAsync")));
+    }
+
+    @Test
+    void theApplicationMayDeclareTheAsyncProcessorItself() {
+        runner.withBean("background", AsyncAnnotationBeanPostProcessor.class)
+                .withBean(AsyncClass.class)
+                .run(context -> assertThat(context).hasNotFailed());
     }
 }

@@ -1,11 +1,24 @@
 package dev.baton.spring.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.spring.lock.LockTemplate;
+import dev.baton.client.BatonClient;
+import dev.baton.recipes.lock.Mutex;
+import dev.baton.spring.shedlock.BatonLockProvider;
+import dev.baton.testing.EmbeddedBaton;
+import jakarta.persistence.EntityManager;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +58,47 @@ class OpenInViewTest {
         // Without AOT, an interceptor of that name is the application's own choice.
         locked.withPropertyValues("spring.jpa.open-in-view=false")
                 .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void aLockOfTheRecipesNeedsTheChoiceOnlyInARequest() {
+        try (EmbeddedBaton server = EmbeddedBaton.start()) {
+            ApplicationContextRunner connected =
+                    web.withBean(BatonClient.class, () -> BatonClient.connect(server.connectString()));
+            connected.run(context -> {
+                for (Runnable lock : locksOf(context.getBean(BatonClient.class))) {
+                    lock.run();
+                    assertThatThrownBy(() -> inRequest(lock))
+                            .isInstanceOf(IllegalStateException.class)
+                            .hasMessageContaining("Set spring.jpa.open-in-view=false");
+                }
+            });
+            connected.withPropertyValues("spring.jpa.open-in-view=true").run(context -> {
+                for (Runnable lock : locksOf(context.getBean(BatonClient.class))) {
+                    assertThatCode(() -> inRequest(lock)).doesNotThrowAnyException();
+                }
+            });
+        }
+    }
+
+    private static List<Runnable> locksOf(BatonClient client) {
+        var task = new LockConfiguration(Instant.now(), "report", Duration.ofMinutes(1), Duration.ZERO);
+        var shedLock = new BatonLockProvider(client, "/shedlock");
+        return List.of(
+                () -> Mutex.on(client, "/locks/account").tryAcquire().orElseThrow().release(),
+                () -> shedLock.lock(task).orElseThrow().unlock());
+    }
+
+    /** Binds an entity manager to the thread, as Spring's interceptor does. */
+    private static void inRequest(Runnable work) {
+        var entities = (EntityManager) Proxy.newProxyInstance(
+                EntityManager.class.getClassLoader(), new Class<?>[] {EntityManager.class}, (_, _, _) -> null);
+        TransactionSynchronizationManager.bindResource("factory", new EntityManagerHolder(entities));
+        try {
+            work.run();
+        } finally {
+            TransactionSynchronizationManager.unbindResource("factory");
+        }
     }
 
     @Test
