@@ -5,8 +5,16 @@ import ch.qos.logback.classic.spi.ILoggingEvent
 import ch.qos.logback.core.read.ListAppender
 import dev.baton.spring.annotation.ClusterLock
 import dev.baton.spring.lock.BatonLockAutoConfiguration
+import dev.baton.spring.lock.LockTemplate
+import kotlin.concurrent.thread
+import kotlin.reflect.full.declaredFunctions
+import kotlinx.coroutines.CoroutineScope
 import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.async
+import kotlinx.coroutines.coroutineScope
 import kotlinx.coroutines.delay
+import kotlinx.coroutines.flow.asFlow
+import kotlinx.coroutines.launch
 import kotlinx.coroutines.withContext
 import org.junit.jupiter.api.Assertions.assertEquals
 import org.junit.jupiter.api.Assertions.assertTrue
@@ -42,6 +50,30 @@ open class CarelessAccounts : Accounts() {
     }
 
     open suspend fun inContext(id: Long) = withContext(Dispatchers.IO) { withdraw(id) }
+
+    private val me = this
+
+    open fun throughProperty(id: Long?) = me.deposit(id!!)
+
+    @ClusterLock(name = "account", key = "#id")
+    open fun onThread(id: Long) = thread { deposit(id) }.join()
+
+    @ClusterLock(name = "account", key = "#id")
+    open suspend fun launched(scope: CoroutineScope, id: Long) {
+        scope.launch { withdraw(id) }
+    }
+
+    @ClusterLock(name = "account", key = "#from")
+    open suspend fun otherKeyAfterSuspension(from: Long, to: Long) {
+        var id = from
+        repeat(2) {
+            delay(1)
+            withdraw(id)
+            id = to
+        }
+    }
+
+    open fun otherKeyInCode(locks: LockTemplate, from: Long, to: Long) = locks.run("account", from) { deposit(to) }
 }
 
 open class CarefulAccounts : Accounts() {
@@ -71,6 +103,35 @@ open class CarefulAccounts : Accounts() {
         }
     }
 
+    open fun inCode(locks: LockTemplate, ids: List<Long>, other: Long?) {
+        for (id in ids) locks.run("account", id) { deposit(id) }
+        ids.forEach { id -> withAccount(locks, id) { deposit(id) } }
+        if (other != null) locks.call("account", other) { deposit(other) }
+        val first = ids.first()
+        val last = ids.last()
+        locks.run("account", LockTemplate.keys(first, last)) {
+            deposit(first)
+            deposit(last)
+        }
+    }
+
+    fun <T> withAccount(locks: LockTemplate, id: Long, work: () -> T): T = locks.call("account", id, work)
+
+    @ClusterLock(name = "account", key = "#account")
+    open suspend fun sameLockInLoop(account: Long, amounts: List<Int>) {
+        for (amount in amounts) {
+            pause { deposit(account, amount) }
+            coroutineScope { async { withdraw(account) }.await() }
+        }
+        amounts.asFlow().collect { withdraw(account) }
+        runCatching { withdraw(account) }
+    }
+
+    private suspend fun pause(then: () -> Unit) {
+        delay(1)
+        then()
+    }
+
     override suspend fun withdraw(id: Long) {
         super.withdraw(id)
         delay(1)
@@ -86,7 +147,7 @@ class SelfInvocationTest {
     fun `a call that skips the lock is refused`() {
         val message = assertThrows<BeanCreationException> { start(CarelessAccounts::class.java) }.rootCause?.message
 
-        for (caller in listOf("withDefault", "inScope", "inLambda", "byReference", "afterSuspension", "inContext")) {
+        for (caller in CarelessAccounts::class.declaredFunctions.map { it.name }) {
             assertTrue("CarelessAccounts.$caller calls" in message.orEmpty(), "$caller in $message")
         }
     }
