@@ -10,12 +10,14 @@ import java.lang.classfile.FieldModel;
 import java.lang.classfile.MethodModel;
 import java.lang.reflect.AccessFlag;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +33,9 @@ final class BeanCode {
     private final List<Class<?>> supertypes;
     private final Map<String, Class<?>> classes = new HashMap<>();
     private final Map<Class<?>, Members> declared = new HashMap<>();
-    private final Map<Class<?>, Members> inherited = new HashMap<>();
+    private final Map<String, Members> inherited = new HashMap<>();
+    private final Members ofBean;
+    private final Set<FieldModel> beanFields = new HashSet<>();
 
     /** Methods by signature, and fields by name. */
     record Members(Map<String, MethodBody> methods, Map<String, FieldModel> fields) {}
@@ -39,6 +43,7 @@ final class BeanCode {
     BeanCode(Class<?> type) {
         this.type = type;
         this.supertypes = supertypesOf(type);
+        this.ofBean = collect(type);
     }
 
     /** Returns a class and its supertypes, in the order in which they override each other. */
@@ -71,23 +76,26 @@ final class BeanCode {
                 .flatMap(supertype -> declaredIn(supertype).methods().values().stream())
                 .filter(method -> method.is(AccessFlag.PRIVATE)
                         || method.name().equals("<init>")
-                        || method == membersOf(type).methods().get(method.signature()));
+                        || method == ofBean.methods().get(method.signature()));
+    }
+
+    /** Returns the fields that have been found to hold the bean, for the caller to add to. */
+    Set<FieldModel> beanFields() {
+        return beanFields;
     }
 
     /** Returns what a class declares or inherits, as far as that is the bean's code. */
     Members membersOf(String name) {
-        return isOwn(name.replace('/', '.')) ? membersOf(load(name)) : NONE;
+        return inherited.computeIfAbsent(name, _ -> isOwn(name.replace('/', '.')) ? collect(load(name)) : NONE);
     }
 
-    private Members membersOf(Class<?> owner) {
-        return inherited.computeIfAbsent(owner, _ -> {
-            Members all = new Members(new LinkedHashMap<>(), new HashMap<>());
-            for (Class<?> supertype : supertypesOf(owner)) {
-                declaredIn(supertype).methods().forEach(all.methods()::putIfAbsent);
-                declaredIn(supertype).fields().forEach(all.fields()::putIfAbsent);
-            }
-            return all;
-        });
+    private Members collect(Class<?> owner) {
+        Members all = new Members(new LinkedHashMap<>(), new HashMap<>());
+        for (Class<?> supertype : supertypesOf(owner)) {
+            declaredIn(supertype).methods().forEach(all.methods()::putIfAbsent);
+            declaredIn(supertype).fields().forEach(all.fields()::putIfAbsent);
+        }
+        return all;
     }
 
     /** Returns the method that a call runs whatever its receiver is, or null if that depends on the receiver. */
@@ -101,13 +109,18 @@ final class BeanCode {
     @Nullable
     MethodBody resolveOnBean(Call call) {
         MethodBody fixed = resolve(call);
-        return fixed != null || !call.isVirtual() ? fixed : membersOf(type).methods().get(call.signature());
+        return fixed != null || !call.isVirtual() ? fixed : ofBean.methods().get(call.signature());
+    }
+
+    /** Returns whether a class is nested in the bean's class or in a supertype, without being one of them. */
+    boolean isNested(String name) {
+        return membersOf(name) != NONE && !supertypes.contains(load(name));
     }
 
     private boolean isOwn(String name) {
         return !name.startsWith("java.")
-                && !name.matches(".*\\$(\\$SpringCGLIB|MockitoMock)\\$.*") // these have no class file
-                && supertypes.stream().anyMatch(outer -> (name + "$").startsWith(outer.getName() + "$"));
+                && supertypes.stream().anyMatch(outer -> (name + "$").startsWith(outer.getName() + "$"))
+                && !name.matches(".*\\$(\\$SpringCGLIB|MockitoMock)\\$.*"); // these have no class file
     }
 
     private Members declaredIn(Class<?> owner) {
@@ -120,9 +133,11 @@ final class BeanCode {
             return NONE;
         }
         try (InputStream in = owner.getResourceAsStream(ClassUtils.getClassFileName(owner))) {
-            ClassModel model = ClassFile.of().parse(Objects.requireNonNull(in, "no class file").readAllBytes());
+            ClassModel model = ClassFile.of()
+                    .parse(Objects.requireNonNull(in, "no class file").readAllBytes());
             Members members = new Members(new LinkedHashMap<>(), new HashMap<>());
-            model.fields().forEach(field -> members.fields().put(field.fieldName().stringValue(), field));
+            model.fields()
+                    .forEach(field -> members.fields().put(field.fieldName().stringValue(), field));
             for (MethodModel method : model.methods()) {
                 method.findAttribute(Attributes.code())
                         .map(code -> new MethodBody(owner, method, code))
@@ -143,6 +158,6 @@ final class BeanCode {
     /** Returns whether a method is a bridge that only makes an inherited method public. */
     private static boolean onlyPublishes(MethodBody method) {
         return method.is(AccessFlag.BRIDGE)
-                && method.calls().anyMatch(call -> call.signature().equals(method.signature()));
+                && method.calls().stream().anyMatch(call -> call.signature().equals(method.signature()));
     }
 }

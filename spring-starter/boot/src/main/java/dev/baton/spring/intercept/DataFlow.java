@@ -49,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -56,6 +57,8 @@ import java.util.stream.Stream;
  * usual analysis of reaching definitions, on the local variables and the operand stack.
  */
 final class DataFlow {
+    private static final Pattern SPILLED = Pattern.compile("[A-Z]\\$\\d+");
+
     private final CodeAttribute code;
     private final List<Instruction> instructions = new ArrayList<>();
     private final Map<Label, Integer> positions = new HashMap<>();
@@ -155,7 +158,7 @@ final class DataFlow {
         }
         // Kotlin keeps a variable in a field during a suspension. Restoring it gives the variable no new producer.
         boolean restores = instruction instanceof FieldInstruction field
-                ? field.name().stringValue().matches("[A-Z]\\$\\d+")
+                ? SPILLED.matcher(field.name()).matches()
                 : instruction instanceof StoreInstruction && operands.getFirst().isEmpty();
         Set<Integer> result = restores ? Set.of() : Set.of(at);
         switch (instruction) {
@@ -226,8 +229,8 @@ final class DataFlow {
 
     private Stream<Integer> successorsOf(int at) {
         return switch (instructions.get(at)) {
-            case BranchInstruction jump when jump.opcode().name().startsWith("GOTO") ->
-                Stream.of(positionOf(jump.target()));
+            case BranchInstruction jump
+            when jump.opcode().name().startsWith("GOTO") -> Stream.of(positionOf(jump.target()));
             case BranchInstruction branch -> Stream.of(at + 1, positionOf(branch.target()));
             case LookupSwitchInstruction choice -> targetsOf(choice.cases(), choice.defaultTarget());
             case TableSwitchInstruction choice -> targetsOf(choice.cases(), choice.defaultTarget());

@@ -18,8 +18,8 @@ import org.springframework.core.annotation.AnnotationUtils;
  * @param description names the lock as the source does, for messages
  */
 record DeclaredLock(String name, String key, String description) {
-    /** Stands for a part of a key that is never the same in two methods, or for a name that is computed. */
-    private static final String UNKNOWN = "#?";
+    /** Stands for a name or a part of a key that equals no other. */
+    static final String UNKNOWN = "#?";
 
     /** A variable, or a property of the root object that differs between methods. */
     private static final Pattern VARIABLE = Pattern.compile("#([\\p{L}\\w$]+)|(?<![\\w.'])(method(Name)?|args)\\b");
@@ -39,10 +39,14 @@ record DeclaredLock(String name, String key, String description) {
                     ? several
                     : new String[] {attributes.get("key") instanceof String one ? one : ""};
             for (String key : keys) {
-                String bound = VARIABLE.matcher(key.strip().replace("#root.", "")).replaceAll(variable -> {
-                    int index = Annotated.parameterIndex(method, String.valueOf(variable.group(1)));
-                    return Matcher.quoteReplacement(index < 0 ? UNKNOWN : quote(operands.get(index + 1).id()));
-                });
+                String bound = VARIABLE.matcher(key.strip().replace("#root.", ""))
+                        .replaceAll(variable -> {
+                            int index = Annotated.parameterIndex(method, String.valueOf(variable.group(1)));
+                            return Matcher.quoteReplacement(
+                                    index < 0
+                                            ? UNKNOWN
+                                            : quote(operands.get(index + 1).id()));
+                        });
                 locks.add(new DeclaredLock(name, bound, "'" + name + "'" + (key.isEmpty() ? "" : " for " + key)));
             }
         }
@@ -63,7 +67,12 @@ record DeclaredLock(String name, String key, String description) {
         return "{" + id + "}";
     }
 
+    boolean uses(String id) {
+        return key.contains(quote(id));
+    }
+
     boolean isAmong(List<DeclaredLock> held) {
-        return !key.contains(UNKNOWN) && held.stream().anyMatch(other -> other.name.equals(name) && other.key.equals(key));
+        return !key.contains(UNKNOWN)
+                && held.stream().anyMatch(other -> other.name.equals(name) && other.key.equals(key));
     }
 }

@@ -19,9 +19,10 @@ final class OtherCode {
                     + "|\\(.*Ljava/util/concurrent/Executor(Service)?;.*\\)");
     private static final Pattern COMPLETES_LATER = Pattern.compile(
             "^java/util/concurrent/Complet(ableFuture|ionStage)\\.|\\.toFuture\\(|^kotlinx/coroutines/.*\\.async[$(]");
-    private static final Pattern AWAITS = Pattern.compile("Future\\.(join|get)\\(|^(reactor|io/reactivex|kotlinx)/.*\\.(block|await)");
-    private static final Pattern IS_TASK = Pattern.compile(
-            "java\\.lang\\.Runnable|java\\.util\\.(concurrent\\.Callable|function\\.Supplier)"
+    private static final Pattern AWAITS =
+            Pattern.compile("Future\\.(join|get)\\(|^(reactor|io/reactivex|kotlinx)/.*\\.(block|await)");
+    private static final Pattern IS_TASK =
+            Pattern.compile("java\\.lang\\.Runnable|java\\.util\\.(concurrent\\.Callable|function\\.Supplier)"
                     + "|org\\.reactivestreams\\.Publisher|kotlinx\\.coroutines\\.flow\\.Flow");
 
     private final BeanCode code;
@@ -53,8 +54,10 @@ final class OtherCode {
     /** Returns whether a call may keep a task for later: as an element, or inside a task or a publisher that it makes. */
     boolean keeps(Call call, int operand) {
         int parameter = operand - (call.isStatic() ? 0 : 1);
-        String result = call.isConstructor() ? call.owner() : internalNameOf(call.type().returnType());
-        return (parameter >= 0 && internalNameOf(call.type().parameterType(parameter)).equals("java/lang/Object"))
+        String result =
+                call.isConstructor() ? call.owner() : internalNameOf(call.type().returnType());
+        return (parameter >= 0
+                        && internalNameOf(call.type().parameterType(parameter)).equals("java/lang/Object"))
                 || is(result, IS_TASK);
     }
 

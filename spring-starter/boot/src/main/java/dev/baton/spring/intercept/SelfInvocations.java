@@ -1,15 +1,14 @@
 package dev.baton.spring.intercept;
 
 import dev.baton.spring.annotation.ClusterLock;
+import dev.baton.spring.intercept.CallTracer.Miss;
 import dev.baton.spring.intercept.MethodBody.Call;
 import java.lang.annotation.Annotation;
-import java.lang.classfile.FieldModel;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.AccessFlag;
 import java.lang.reflect.Method;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,14 +70,18 @@ final class SelfInvocations {
                 .map(BridgeMethodResolver::findBridgedMethod)
                 .forEach(method -> annotated.put(signatureOf(method), method));
         BeanCode code = new BeanCode(type);
+        Relevance relevance = new Relevance(code, annotated.keySet());
+        if (relevance.isEmpty()) {
+            return;
+        }
         List<MethodBody> entries = code.methods()
                 .filter(method -> !method.is(AccessFlag.SYNTHETIC) && !isOfferedByLibrary(method))
                 .sorted(Comparator.comparing(method -> method.is(AccessFlag.PRIVATE)))
                 .toList();
-        Set<FieldModel> beanFields = new HashSet<>();
-        for (int known = -1; known < beanFields.size(); ) {
-            known = beanFields.size();
-            CallTracer tracer = new CallTracer(code, beanFields, annotation == ClusterLock.class, this::judge);
+        // A method can read a field before the one that stores the bean in it has been followed.
+        for (int known = -1; known < code.beanFields().size(); ) {
+            known = code.beanFields().size();
+            CallTracer tracer = new CallTracer(code, relevance, annotation == ClusterLock.class, this::examine);
             // A private method runs under the locks of its callers. If it has none, it may be a callback.
             entries.stream()
                     .filter(method -> !method.is(AccessFlag.PRIVATE)
@@ -97,7 +100,8 @@ final class SelfInvocations {
 
     private static String signatureOf(Method method) {
         return method.getName()
-                + MethodType.methodType(method.getReturnType(), method.getParameterTypes()).descriptorString();
+                + MethodType.methodType(method.getReturnType(), method.getParameterTypes())
+                        .descriptorString();
     }
 
     /** Returns whether a method is a default method of a library's interface, which the application may never use. */
@@ -116,9 +120,15 @@ final class SelfInvocations {
                 && !method.is(AccessFlag.PRIVATE)
                 && !method.hasAnnotation(LIFECYCLE);
         List<Value> receiver = onProxy || method.is(AccessFlag.STATIC) ? List.of() : List.of(Value.BEAN);
-        List<Value> operands = CallTracer.fill(receiver, method.operandCount(), Value.NOTHING);
+        List<Value> operands = CallTracer.fill(receiver, method.operandCount(), Value.of("parameter"));
         Method own = method.is(AccessFlag.PRIVATE) ? null : annotated.get(method.signature());
-        tracer.enter(operands, new HeldLocks(method, locksOf(own, operands), own != null && isDeferred(own), false));
+        HeldLocks held = new HeldLocks(locksOf(own, operands), own != null && isDeferred(own), false);
+        for (Miss miss : tracer.enter(method, operands, held)) {
+            String call = method.owner().getSimpleName() + "." + method.name() + " calls "
+                    + miss.target().getName();
+            refused.put(call + ", which needs " + describe(miss.needed()) + ", but " + describe(miss), miss.target());
+            refusedHelper |= own == null && !method.is(AccessFlag.PUBLIC) && !method.is(AccessFlag.PRIVATE);
+        }
     }
 
     private List<DeclaredLock> locksOf(@Nullable Method method, List<Value> operands) {
@@ -130,9 +140,10 @@ final class SelfInvocations {
                 || CompletionStage.class.isAssignableFrom(method.getReturnType());
     }
 
-    private HeldLocks judge(Call call, MethodBody callee, List<Value> operands, HeldLocks caller) {
+    private @Nullable Miss examine(
+            MethodBody caller, Call call, MethodBody callee, List<Value> operands, HeldLocks held) {
         if (callee.is(AccessFlag.PRIVATE) || call.isConstructor()) {
-            return caller;
+            return null;
         }
         // A call of super runs a method that may have another annotation than its override, or none.
         Method target = call.isVirtual()
@@ -142,51 +153,44 @@ final class SelfInvocations {
                         .findAny()
                         .orElse(null);
         List<DeclaredLock> needed = locksOf(target, operands);
-        if (target == null || needed.isEmpty() || (!call.isVirtual() && replaces(caller, callee, needed))) {
-            return caller;
+        // An override may choose a lock with another name, in place of that of the method it calls.
+        boolean replaced = !call.isVirtual()
+                && caller.name().replace("$suspendImpl", "").equals(callee.name())
+                && !held.locks().isEmpty()
+                && !sharesName(held.locks(), needed);
+        if (target == null || replaced) {
+            return null;
         }
-        HeldLocks held = isDeferred(target) && !caller.waits() ? caller.detach() : caller;
-        List<DeclaredLock> locks = held.locks();
-        if (!needed.stream().allMatch(lock -> lock.isAmong(locks))) {
-            MethodBody entry = held.entry();
-            refused.put(
-                    entry.owner().getSimpleName() + "." + entry.name() + " calls " + target.getName() + ", which needs "
-                            + describe(needed) + ", " + describe(held, needed),
-                    target);
-            refusedHelper |= !entry.is(AccessFlag.PUBLIC) && !entry.is(AccessFlag.PRIVATE) && locks.isEmpty();
-        }
-        return caller.with(needed, caller.waits());
-    }
-
-    /** Returns whether an override has chosen a lock with another name, in place of that of the method it calls. */
-    private static boolean replaces(HeldLocks caller, MethodBody overridden, List<DeclaredLock> needed) {
-        return caller.entry().name().equals(overridden.name())
-                && !caller.locks().isEmpty()
-                && !sharesName(caller.locks(), needed);
+        HeldLocks left = isDeferred(target) && !held.waits() ? held.detach() : held;
+        return needed.stream().allMatch(lock -> lock.isAmong(left.locks())) ? null : new Miss(target, needed, left);
     }
 
     private static boolean sharesName(List<DeclaredLock> held, List<DeclaredLock> needed) {
-        return held.stream().anyMatch(one -> needed.stream().anyMatch(other -> one.name().equals(other.name())));
+        return held.stream()
+                .anyMatch(one -> needed.stream().anyMatch(other -> one.name().equals(other.name())));
     }
 
     private static String describe(List<DeclaredLock> locks) {
         return locks.stream().map(DeclaredLock::description).distinct().collect(Collectors.joining(" and "));
     }
 
-    private static String describe(HeldLocks held, List<DeclaredLock> needed) {
-        if (held.locks().isEmpty()) {
-            return held.detached()
-                    ? "but that work can run on another thread or after the caller's lock is released"
-                    : "but it holds no such lock";
+    private static String describe(Miss miss) {
+        List<DeclaredLock> held = miss.held().locks();
+        if (held.isEmpty()) {
+            return miss.held().detached()
+                    ? "that work can run on another thread or after the caller's lock is released"
+                    : "it holds no such lock";
         }
-        return "but it holds " + describe(held.locks())
-                + (sharesName(held.locks(), needed) ? ", and the call's key is another one or is computed" : "");
+        return "it holds " + describe(held)
+                + (sharesName(held, miss.needed()) ? ", and the call's key is another one or is computed" : "");
     }
 
     private String remedy() {
         return "If the caller already holds that lock until the work has ended, let both call a private method without"
                 + " the annotation. Otherwise, "
-                + (annotation == ClusterLock.class ? "add the key to the caller's keys if the name is the same, or " : "")
+                + (annotation == ClusterLock.class
+                        ? "add the key to the caller's keys if the name is the same, or "
+                        : "")
                 + "inject the bean into itself with @Lazy, and call that reference outside a transaction."
                 + (refusedHelper ? " If only methods with that lock use the caller, make it private." : "");
     }

@@ -4,6 +4,8 @@ import dev.baton.spring.intercept.MethodBody.Call;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is known about a value before the application runs. An array counts as each of its elements.
@@ -14,7 +16,7 @@ import java.util.Set;
  * @param wrapped the closures that other code may have put into it, as into a list of tasks or a publisher
  */
 record Value(String id, boolean mayBeBean, Set<Closure> closures, Set<Closure> wrapped) {
-    static final Value NOTHING = of("");
+    static final Value NOTHING = of(DeclaredLock.UNKNOWN);
     static final Value BEAN = new Value("this", true, Set.of(), Set.of());
 
     /** A lambda, a method reference, or an instance of a nested class. Compared by identity, since closures nest. */
@@ -27,7 +29,11 @@ record Value(String id, boolean mayBeBean, Set<Closure> closures, Set<Closure> w
 
         final List<Value> captured;
 
-        Closure(Call target, String method, List<Value> captured) {
+        /** Whether it may lead to a call of an annotated method. */
+        final boolean relevant;
+
+        Closure(Call target, String method, List<Value> captured, boolean relevant) {
+            this.relevant = relevant;
             this.target = target;
             this.method = method;
             this.captured = captured;
@@ -38,8 +44,22 @@ record Value(String id, boolean mayBeBean, Set<Closure> closures, Set<Closure> w
         return new Value(id, false, Set.of(), Set.of());
     }
 
+    static Value ofConstant(Object constant) {
+        return of("=" + constant);
+    }
+
+    /** Returns the text of a constant, or null for any other value. */
+    @Nullable
+    String constant() {
+        return id.startsWith("=") ? id.substring(1) : null;
+    }
+
     Value withId(String other) {
         return new Value(other, mayBeBean, closures, wrapped);
+    }
+
+    boolean isRelevant() {
+        return Stream.concat(closures.stream(), wrapped.stream()).anyMatch(closure -> closure.relevant);
     }
 
     boolean hasCode() {

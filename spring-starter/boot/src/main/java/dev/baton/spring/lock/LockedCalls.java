@@ -7,7 +7,6 @@ import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockListener;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.Mutex;
-import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.CallLocks;
 import dev.baton.spring.intercept.GuardedCall;
 import dev.baton.spring.intercept.LeaseScope;

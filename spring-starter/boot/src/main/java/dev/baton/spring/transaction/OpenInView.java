@@ -26,8 +26,8 @@ public final class OpenInView {
     static void requireExplicitInRequest(BeanFactory beans) {
         if (Transactions.hasJpa()
                 && TransactionSynchronizationManager.getResourceMap().values().stream()
-                        .anyMatch(bound ->
-                                bound instanceof EntityManagerHolder holder && !holder.isSynchronizedWithTransaction())) {
+                        .anyMatch(bound -> bound instanceof EntityManagerHolder holder
+                                && !holder.isSynchronizedWithTransaction())) {
             requireExplicitAtCall(beans);
         }
     }

@@ -32,6 +32,8 @@ final class GeneratedBean {
             ((Runnable) new Runnable() { public void run() { BODY } }).run();
             class Step$ { void go() { BODY } } new Step$().go();
             List.of(1).forEach(new Consumer<Integer>() { public void accept(Integer x$) { BODY } });
+            Optional.of(a).<Runnable>map(x$ -> () -> { BODY }).get().run();
+            Runnable[] all$ = new Runnable[1]; all$[0] = () -> { BODY }; all$[0].run();
             twice(() -> { BODY });
             Mono.fromRunnable(() -> { BODY }).block();
             CompletableFuture.completedFuture(1).thenRun(() -> { BODY }).join();

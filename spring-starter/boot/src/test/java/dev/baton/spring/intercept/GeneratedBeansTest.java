@@ -41,10 +41,12 @@ class GeneratedBeansTest {
     }
 
     private void check(int from, int to) throws Exception {
-        List<GeneratedBean> beans = IntStream.range(from, to).mapToObj(GeneratedBean::new).toList();
+        List<GeneratedBean> beans =
+                IntStream.range(from, to).mapToObj(GeneratedBean::new).toList();
         compile(beans);
         int refused = 0;
-        try (var loader = new URLClassLoader(new URL[] {directory.toUri().toURL()}, getClass().getClassLoader())) {
+        try (var loader = new URLClassLoader(
+                new URL[] {directory.toUri().toURL()}, getClass().getClassLoader())) {
             for (GeneratedBean bean : beans) {
                 Class<?> type = loader.loadClass(bean.name);
                 var methods = new AnnotatedMethods<>(ClusterLock.class).in(type).keySet();
@@ -71,12 +73,14 @@ class GeneratedBeansTest {
         }
         var errors = new StringWriter();
         var output = new PrintWriter(errors);
-        int status = ToolProvider.findFirst("javac").orElseThrow().run(output, output, arguments.toArray(String[]::new));
+        int status =
+                ToolProvider.findFirst("javac").orElseThrow().run(output, output, arguments.toArray(String[]::new));
         assertThat(status).as(errors::toString).isZero();
     }
 
     private String write(String name, String source) throws IOException {
-        return Files.writeString(directory.resolve(name + ".java"), GeneratedBean.IMPORTS + source).toString();
+        return Files.writeString(directory.resolve(name + ".java"), GeneratedBean.IMPORTS + source)
+                .toString();
     }
 
     private static boolean missesALock(Class<?> type, GeneratedBean.Entry entry) throws Exception {

@@ -13,32 +13,32 @@ import dev.baton.spring.lock.LockTemplate;
 import jakarta.annotation.PostConstruct;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.function.LongConsumer;
-import java.util.function.UnaryOperator;
-import org.springframework.aop.framework.AopContext;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.context.annotation.Lazy;
-import reactor.core.scheduler.Schedulers;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.AopContext;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.OverridingClassLoader;
 import org.springframework.validation.Errors;
 import org.springframework.validation.Validator;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** A call from the same object is refused, unless its caller is shown to hold the lock. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -223,6 +223,20 @@ class SelfInvocationsTest {
         }
     }
 
+    static class ThroughAnInnerObject extends Bank {
+        private final Clerk clerk = new Clerk();
+
+        private class Clerk {
+            private void book() {
+                deposit(1, 7);
+            }
+        }
+
+        public void work() {
+            clerk.book();
+        }
+    }
+
     static class SuperWithOtherKey extends Bank {
         @Override
         public void deposit(double amount, long id) {
@@ -367,6 +381,7 @@ class SelfInvocationsTest {
         "ProtectedHelper, ProtectedHelper.hook calls deposit",
         "LockInCodeIsNoElection, LockInCodeIsNoElection.work calls lead",
         "Fluent, Fluent.work calls deposit",
+        "ThroughAnInnerObject, ThroughAnInnerObject.work calls deposit",
         "InAField, InAField.work calls deposit",
         "InAStaticField, InAStaticField.work calls deposit",
         "ComputedKey, ComputedKey.work calls deposit",

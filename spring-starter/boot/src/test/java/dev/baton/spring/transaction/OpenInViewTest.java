@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.client.BatonClient;
+import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
 import dev.baton.spring.lock.LockTemplate;
-import dev.baton.client.BatonClient;
-import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.shedlock.BatonLockProvider;
 import dev.baton.testing.EmbeddedBaton;
 import jakarta.persistence.EntityManager;
@@ -17,13 +17,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import net.javacrumbs.shedlock.core.LockConfiguration;
-import org.springframework.orm.jpa.EntityManagerHolder;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 class OpenInViewTest {
     private final ApplicationContextRunner web = new ApplicationContextRunner()
@@ -85,7 +85,10 @@ class OpenInViewTest {
         var task = new LockConfiguration(Instant.now(), "report", Duration.ofMinutes(1), Duration.ZERO);
         var shedLock = new BatonLockProvider(client, "/shedlock");
         return List.of(
-                () -> Mutex.on(client, "/locks/account").tryAcquire().orElseThrow().release(),
+                () -> Mutex.on(client, "/locks/account")
+                        .tryAcquire()
+                        .orElseThrow()
+                        .release(),
                 () -> shedLock.lock(task).orElseThrow().unlock());
     }
 
