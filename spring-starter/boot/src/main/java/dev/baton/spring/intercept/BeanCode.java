@@ -114,7 +114,7 @@ final class BeanCode {
 
     /** Returns whether a class is nested in the bean's class or in a supertype, without being one of them. */
     boolean isNested(String name) {
-        return membersOf(name) != NONE && !supertypes.contains(load(name));
+        return isOwn(name.replace('/', '.')) && !supertypes.contains(load(name));
     }
 
     private boolean isOwn(String name) {
