@@ -50,6 +50,8 @@ class StarterArchitectureTest {
                     List.of("intercept", "transaction", "lock", "fence", "queue", "jdbc")),
             Map.entry("org.springframework.jdbc..", List.of("fence", "queue", "jdbc")),
             Map.entry("org.springframework.boot.jdbc..", List.of("fence")),
+            Map.entry("com.fasterxml.jackson.databind..", List.of("queue")),
+            Map.entry("tools.jackson..", List.of("queue")),
             Map.entry("io.r2dbc..", List.of("fence")),
             Map.entry("org.springframework.orm..", List.of("fence", "transaction")),
             Map.entry("jakarta.persistence..", List.of("fence", "transaction")),

@@ -93,9 +93,16 @@ final class ListenerMethod implements ItemHandler<Object>, TracedHandler, Transa
         this.options = options(beans::resolveEmbeddedValue);
         Type payload = payloadType(type);
         try {
-            this.codec = queues.codec(payload);
+            this.codec = queues.codecs.of(payload);
+            queues.codecs.requireCreatable(ResolvableType.forType(payload));
         } catch (IllegalStateException e) {
             throw refusal("its payload cannot be decoded", Objects.requireNonNull(e.getMessage()));
+        } catch (IllegalArgumentException e) {
+            throw refusal(
+                    "each payload would become a dead letter, because " + e.getMessage(),
+                    "Make the class a record, or give it a constructor without parameters or one with @JsonCreator. With"
+                            + " Lombok's @Builder, add @Jacksonized. For Kotlin, add Jackson's Kotlin module, and for an"
+                            + " abstract type, @JsonTypeInfo.");
         }
         this.bean = beans.getBean(beanName);
         this.invocable = invocable(type);
@@ -106,7 +113,9 @@ final class ListenerMethod implements ItemHandler<Object>, TracedHandler, Transa
         try {
             return WorkQueues.pathOf(queue);
         } catch (IllegalArgumentException e) {
-            throw refusal(String.valueOf(e.getMessage()), "To read dead letters, use QueueTemplate.queue(name).");
+            throw refusal(
+                    String.valueOf(e.getMessage()),
+                    "Choose another name. To read dead letters, use QueueTemplate.queue(name).");
         }
     }
 

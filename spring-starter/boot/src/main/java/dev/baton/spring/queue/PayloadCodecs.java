@@ -1,26 +1,21 @@
 package dev.baton.spring.queue;
 
 import dev.baton.client.DataCodec;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
-import org.springframework.beans.BeanUtils;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ObjectUtils;
-import org.springframework.util.ReflectionUtils;
 
-/**
- * Serializes payloads with the application's JSON mapper. Jackson 2 and 3 have the same methods in different packages, so
- * reflection serves both, and neither has to be on the class path.
- */
+/** Serializes payloads with the application's JSON mapper. Thread-safe. */
 final class PayloadCodecs {
     /** The mapper bean types, in order of preference. The first one excludes Spring Boot 4's XML mapper. */
     private static final List<String> MAPPERS = List.of(
@@ -28,56 +23,39 @@ final class PayloadCodecs {
             "tools.jackson.databind.ObjectMapper",
             "com.fasterxml.jackson.databind.ObjectMapper");
 
-    private static final int TYPE_ID_BYTES_MAX = 300;
-    private static final Pattern ONE_TEXT = Pattern.compile("\\{\\s*\"[^\"]*\"\\s*:\\s*\"[^\"]*\"\\s*}");
-    private static final String REMEDY = "add getters, or make it a record";
-
     private final ListableBeanFactory beans;
 
-    private final ClassValue<DataCodec<Object>> byClass = new ClassValue<>() {
-        @Override
-        protected DataCodec<Object> computeValue(Class<?> type) {
-            return of(type);
+    /** Null until a payload needs it. */
+    private volatile @Nullable Json json;
+
+    private record Json(PayloadMapper mapper, EmptyObjectCheck check) {
+        byte[] write(Object payload) {
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            try {
+                mapper.write(payload, out, check);
+            } catch (IOException | RuntimeException e) {
+                throw rejection(e);
+            }
+            return out.toByteArray();
         }
-    };
+
+        Object read(byte[] item, Type type) {
+            Object payload;
+            try {
+                payload = mapper.read(item, type);
+            } catch (IOException | RuntimeException e) {
+                throw rejection(e);
+            }
+            return Objects.requireNonNull(payload, "the payload is null");
+        }
+    }
 
     PayloadCodecs(ListableBeanFactory beans) {
         this.beans = beans;
     }
 
     byte[] encode(Object payload) {
-        Class<?> type = payload.getClass();
-        byte[] item = byClass.get(type).encode(payload);
-        // Jackson does not refuse a class that has any annotation, as each Kotlin class has.
-        if (!type.isRecord() && hasNoContent(item, type) && hasNoGetter(type)) {
-            ReflectionUtils.doWithFields(type, field -> {
-                boolean data = !Modifier.isStatic(field.getModifiers()) && !Modifier.isTransient(field.getModifiers());
-                if (data
-                        && field.getAnnotations().length == 0
-                        && field.trySetAccessible()
-                        && !ObjectUtils.isEmpty(field.get(payload))) {
-                    throw new IllegalArgumentException("a payload of type " + type.getName()
-                            + " would be stored without its field " + field.getName() + "; " + REMEDY);
-                }
-            });
-        }
-        return item;
-    }
-
-    /** Returns whether the item is an empty object, or has only the id of a polymorphic type. */
-    private static boolean hasNoContent(byte[] item, Class<?> type) {
-        String json = item.length <= TYPE_ID_BYTES_MAX ? new String(item, StandardCharsets.UTF_8) : "";
-        return json.equals("{}")
-                || json.equals("{ }") // with a pretty printer
-                || (ONE_TEXT.matcher(json).matches()
-                        && MergedAnnotations.from(type, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
-                                .isPresent("com.fasterxml.jackson.annotation.JsonTypeInfo"));
-    }
-
-    private static boolean hasNoGetter(Class<?> type) {
-        return Arrays.stream(BeanUtils.getPropertyDescriptors(type))
-                .allMatch(property ->
-                        property.getReadMethod() == null || property.getName().equals("class"));
+        return of(payload.getClass()).encode(payload);
     }
 
     /**
@@ -93,13 +71,64 @@ final class PayloadCodecs {
         if (type == String.class) {
             return (DataCodec<Object>) (DataCodec<?>) DataCodec.utf8();
         }
+        Json found = json(type);
+        return DataCodec.of(found::write, bytes -> found.read(bytes, type));
+    }
+
+    /**
+     * Checks that the mapper can create a payload, or the elements of one that is an array or a container of the JDK.
+     *
+     * @throws IllegalArgumentException if it cannot
+     */
+    void requireCreatable(ResolvableType type) {
+        Class<?> raw = type.resolve(String.class);
+        if (raw == String.class || raw.isPrimitive()) {
+            return;
+        }
+        if (raw.isArray()) {
+            requireCreatable(type.getComponentType());
+        } else if (raw.getName().startsWith("java.")
+                && (Collection.class.isAssignableFrom(raw)
+                        || Map.class.isAssignableFrom(raw)
+                        || raw == Optional.class)) {
+            requireCreatable(type.getGeneric(Map.class.isAssignableFrom(raw) ? 1 : 0));
+        } else {
+            PayloadMapper mapper = json(raw).mapper();
+            try {
+                // Asking first keeps the application's constructors and deserializers from seeing an item that nobody
+                // has sent. The attempt then gives the mapper's problem handlers their chance, and has the reason.
+                if (mapper.lacksCreator(type.getType())) {
+                    var unused = mapper.read("{}".getBytes(StandardCharsets.UTF_8), type.getType());
+                }
+            } catch (IOException | RuntimeException e) {
+                String reason =
+                        String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+                throw new IllegalArgumentException(
+                        "the JSON mapper cannot create a " + raw.getName() + ": " + reason, e);
+            }
+        }
+    }
+
+    private Json json(Type type) {
+        Json found = json;
+        if (found == null) {
+            PayloadMapper mapper = findMapper(type);
+            found = new Json(mapper, new EmptyObjectCheck(mapper));
+            json = found;
+        }
+        return found;
+    }
+
+    private PayloadMapper findMapper(Type type) {
         for (String name : MAPPERS) {
             if (ClassUtils.isPresent(name, getClass().getClassLoader())) {
                 Class<?> mapperType =
                         ClassUtils.resolveClassName(name, getClass().getClassLoader());
                 Object mapper = beans.getBeanProvider(mapperType).getIfUnique();
                 if (mapper != null) {
-                    return json(mapperType, mapper, type);
+                    return name.startsWith("tools.")
+                            ? Jackson3PayloadMapper.of(mapper)
+                            : Jackson2PayloadMapper.of(mapper);
                 }
             }
         }
@@ -108,38 +137,10 @@ final class PayloadCodecs {
                 + " mapper as @Primary, or use String or byte[].");
     }
 
-    private static DataCodec<Object> json(Class<?> mapperType, Object mapper, Type type) {
-        Method construct = ClassUtils.getMethod(mapperType, "constructType", Type.class);
-        boolean jackson3 = mapperType.getName().startsWith("tools.");
-        Object writer = jackson3 ? strictWriter(mapperType, mapper) : mapper;
-        Method write =
-                ClassUtils.getMethod(jackson3 ? writer.getClass() : mapperType, "writeValueAsBytes", Object.class);
-        Method read = ClassUtils.getMethod(mapperType, "readValue", byte[].class, construct.getReturnType());
-        Object javaType = call(construct, mapper, type);
-        return DataCodec.of(value -> (byte[]) call(write, writer, value), bytes -> call(read, mapper, bytes, javaType));
-    }
-
-    /**
-     * Returns a writer that refuses an object without properties, which Jackson 3 would store as <code>{}</code>. Jackson
-     * 2 refuses it unless the application has decided otherwise.
-     */
-    private static Object strictWriter(Class<?> mapperType, Object mapper) {
-        Class<?> features =
-                ClassUtils.resolveClassName("tools.jackson.databind.SerializationFeature", mapperType.getClassLoader());
-        Object feature = call(ClassUtils.getMethod(features, "valueOf", String.class), features, "FAIL_ON_EMPTY_BEANS");
-        return call(ClassUtils.getMethod(mapperType, "writer", features), mapper, feature);
-    }
-
-    private static Object call(Method method, Object target, Object... arguments) {
-        try {
-            return Objects.requireNonNull(method.invoke(target, arguments), "the payload is null");
-        } catch (InvocationTargetException e) {
-            // Jackson advises disabling FAIL_ON_EMPTY_BEANS, which would lose the payload's fields.
-            String problem = String.valueOf(e.getTargetException().getMessage())
-                    .replaceFirst("to avoid exception, disable [^)]*", REMEDY);
-            throw new IllegalArgumentException("the JSON mapper rejected the payload: " + problem, e.getCause());
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        }
+    private static IllegalArgumentException rejection(Exception cause) {
+        // Jackson advises disabling FAIL_ON_EMPTY_BEANS, which would lose the payload's fields.
+        String problem = String.valueOf(cause.getMessage())
+                .replaceFirst("to avoid exception, disable [^)]*", EmptyObjectCheck.REMEDY);
+        return new IllegalArgumentException("the JSON mapper rejected the payload: " + problem, cause);
     }
 }

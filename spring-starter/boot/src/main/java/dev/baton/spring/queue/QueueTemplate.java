@@ -236,7 +236,7 @@ public class QueueTemplate {
 
     private <T> Function<WaitingTask<byte[]>, WaitingTask<T>> decoder(String queue, Class<T> type) {
         @SuppressWarnings("unchecked") // the codec returns this type, or its wrapper class
-        DataCodec<T> codec = (DataCodec<T>) queues.codec(type);
+        DataCodec<T> codec = (DataCodec<T>) queues.codecs.of(type);
         return task -> {
             try {
                 return new WaitingTask<>(task.key(), task.dueAt(), codec.decode(task.payload()));

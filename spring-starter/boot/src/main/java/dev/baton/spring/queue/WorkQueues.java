@@ -11,7 +11,6 @@ import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
-import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
@@ -48,8 +47,9 @@ final class WorkQueues {
     @SuppressWarnings("ThreadLocalUsage") // one for each application, and set only during a put
     private final ThreadLocal<String> traceOfPut = new ThreadLocal<>();
 
+    final PayloadCodecs codecs;
+
     private final ListableBeanFactory beans;
-    private final PayloadCodecs codecs;
     private final Supplier<ObservationRegistry> observations;
     private final Map<String, WorkQueue<byte[]>> known = new ConcurrentHashMap<>();
     private final Set<String> listened = ConcurrentHashMap.newKeySet();
@@ -137,11 +137,6 @@ final class WorkQueues {
         listened.add(pathOf(queue));
         track(queue);
         return WorkQueue.on(client(), pathOf(queue), codec, options);
-    }
-
-    /** Returns the codec for a payload type, or throws an {@link IllegalStateException} that explains the fix. */
-    DataCodec<Object> codec(Type type) {
-        return codecs.of(type);
     }
 
     /** Returns the client, or throws an {@link IllegalStateException} that explains the fix. */
