@@ -399,6 +399,11 @@ public final class JdbcOutbox {
 
     private void checkItem(String queue, byte[] item) {
         checkPath(queue);
+        // Only new rows are refused, so that those of earlier releases can still be found, cancelled and relayed.
+        if (queue.endsWith(" ")) {
+            throw new IllegalArgumentException("the path '" + queue + "' ends with a space, which MySQL ignores when it"
+                    + " compares paths; remove it. Rows that are already stored under this path are still relayed");
+        }
         int frameBytes = RecipeContext.of(client).maxFrameBytes();
         int maxBytes = frameBytes - Math.min(FRAME_RESERVE_BYTES, frameBytes / 2);
         if (item.length > maxBytes) {

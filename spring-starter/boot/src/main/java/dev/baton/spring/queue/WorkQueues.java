@@ -67,11 +67,17 @@ final class WorkQueues {
      * Returns the path for the name of a queue.
      *
      * @throws IllegalArgumentException if the name ends in a suffix that is reserved for the internal znodes of another
-     *     queue. This applies even if that queue does not exist yet, since any application may create it.
+     *     queue. This applies even if that queue does not exist yet, since any application may create it. Also if it
+     *     ends with a space. An absolute path is accepted in both cases, so that such a queue can be drained.
      */
     static String pathOf(String queue) {
         if (queue.startsWith("/")) {
             return queue;
+        }
+        if (queue.endsWith(" ")) {
+            throw new IllegalArgumentException("the name '" + queue + "' ends with a space, which MySQL ignores when it"
+                    + " compares names; remove it. If items or tasks are stored under this name, keep a listener for the"
+                    + " path '" + ROOT + queue + "' until they are done");
         }
         for (String suffix : RESERVED_SUFFIXES) {
             if (queue.endsWith(suffix)) {
@@ -85,7 +91,9 @@ final class WorkQueues {
 
     /** Returns the name for which {@link #pathOf} returns a path. */
     static String nameOf(String path) {
-        return path.startsWith(ROOT) && RESERVED_SUFFIXES.stream().noneMatch(path::endsWith)
+        return path.startsWith(ROOT)
+                        && !path.endsWith(" ")
+                        && RESERVED_SUFFIXES.stream().noneMatch(path::endsWith)
                 ? path.substring(ROOT.length())
                 : path;
     }
