@@ -242,7 +242,10 @@ public final class JdbcOutbox {
         }
     }
 
-    /** Announces a relay, so that the calls before its start are checked against its database too. */
+    /**
+     * Announces a relay, so that the calls before its start are checked against its database too. Waits up to five
+     * seconds to find that database, unless it is known.
+     */
     @InternalApi
     public void expectRelay() {
         locator.expectRelay();
@@ -257,8 +260,8 @@ public final class JdbcOutbox {
      * @param item the item as the queue's codec encodes it
      * @throws RequestTooLargeException unless the item is 8 KiB smaller than the client's {@code maxFrameBytes}
      * @throws IllegalStateException if the connection leads to another database than the relay's. To tell that from a
-     *     failover, the call waits up to five seconds for a second connection. Without one, it fails only if the data
-     *     source is known to be a router
+     *     failover, the call waits up to five seconds for a second connection. It fails without one too
+     * @throws IllegalArgumentException if the path ends with a space, which MySQL ignores when it compares paths
      */
     public void put(Connection connection, String queue, byte[] item) throws SQLException {
         put(connection, queue, item, Duration.ZERO, "");
@@ -433,7 +436,6 @@ public final class JdbcOutbox {
      *     only later logs that instead, and moves no row until the cause is gone
      */
     public OutboxRelay startRelay() {
-        locator.expectRelay();
         locator.requireUsable();
         return new OutboxRelay(RelayDriver.start(
                 new RelaySettings(client, locator, pollInterval, clock, queueOptions, queueObserver)));

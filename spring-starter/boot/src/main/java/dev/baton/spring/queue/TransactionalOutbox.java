@@ -106,7 +106,6 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
                         .withClock(clock)
                         .withQueueObserver((path, queue) -> queues.track(path))
                         .withPollInterval(interval));
-        outbox.expectRelay();
         return new Parts(queues, source, outbox, schema);
     }
 
@@ -328,6 +327,9 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
     private <T> T execute(ConnectionCallback<T> work) {
         if (starting) {
             parts.get().schema().initializeAtStartup(beans);
+        }
+        if (relay == null) {
+            outbox().expectRelay(); // before this thread takes what may be the pool's only connection
         }
         return Objects.requireNonNull(new JdbcTemplate(parts.get().source()).execute(work));
     }

@@ -443,18 +443,35 @@ abstract class OutboxSuite {
         });
     }
 
+    /** The put could be the first one after a failover, or one of a tenant behind a router of an unknown type. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPutOnAnUnknownDatabaseFailsWhileTheRelayHasNoConnection(boolean sinceStartup) throws SQLException {
+        DataSource unavailable = new DriverManagerDataSource("jdbc:unavailable");
+        DataSource other = otherDatabase();
+        Router router = new Router(sinceStartup ? unavailable : source);
+        application(client, router).run(context -> {
+            router.byDefault = unavailable;
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> router.on(other, () -> putInTransaction(context)))
+                    .withMessageContainingAll(queue, "cannot be checked now", "Retry");
+            assertThat(new JdbcTemplate(other).queryForList("select id from baton_outbox"))
+                    .isEmpty();
+
+            router.byDefault = other;
+            putInTransaction(context);
+            awaitItems(queue, 1);
+        });
+    }
+
     @Test
-    void aPutWorksAfterAFailoverWhileTheRelayHasNoConnection() throws SQLException {
-        DataSource standby = otherDatabase();
-        Router router = new Router(source);
-        application(client, router)
-                .withPropertyValues("baton.outbox.poll-interval=20ms")
-                .run(context -> {
-                    router.byDefault = new DriverManagerDataSource("jdbc:unavailable");
-                    router.on(standby, () -> putInTransaction(context));
-                    router.byDefault = standby;
-                    awaitItems(queue, 1);
-                });
+    void aPutAtStartupNeedsNoSecondConnection() {
+        application(client, pool(1))
+                .withInitializer(context -> ((GenericApplicationContext) context).registerBean(String.class, () -> {
+                    queues(context).putAfterCommit(queue, "x");
+                    return "puts at startup";
+                }))
+                .run(context -> awaitItems(queue, 1));
     }
 
     /** Spring's router, with a tenant that new threads inherit. */

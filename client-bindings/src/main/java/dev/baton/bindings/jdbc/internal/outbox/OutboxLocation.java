@@ -16,8 +16,8 @@ public final class OutboxLocation {
     /** The table, qualified with its schema. */
     final OutboxTable outbox;
 
-    /** Whether a producer has reached another database while the relay was known to be here. */
-    volatile boolean routed;
+    /** Whether the database has refused a statement since, so that the table must be found again. */
+    volatile boolean stale;
 
     private final DatabaseId database;
 

@@ -4,7 +4,6 @@ import dev.baton.bindings.jdbc.internal.databases.NetworkTimeout;
 import dev.baton.bindings.jdbc.internal.databases.Schema;
 import dev.baton.bindings.jdbc.internal.databases.SqlErrors;
 import dev.baton.bindings.jdbc.internal.databases.Table;
-import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -31,14 +30,11 @@ public final class OutboxLocator {
 
     private static final SafeLogger LOG = SafeLogger.of(OutboxLocator.class);
     private static final long LOOKUP_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final String SPRING_ROUTER = "org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource";
 
     public final DataSource database;
 
     /** The table by the name that the application has given. */
     public final OutboxTable named;
-
-    private final FailureLog doubts;
 
     /** Runs one lookup at a time, and has a thread only meanwhile. Producers add only {@link #nextLookup}. */
     private final Executor lookups = new ThreadPoolExecutor(
@@ -50,8 +46,8 @@ public final class OutboxLocator {
     /** Null until the table has been found. */
     private volatile @Nullable OutboxLocation location;
 
-    /** Whether a relay reads from the data source, and that is known to lead to several databases. */
-    private volatile boolean routing;
+    /** Whether a relay reads from the data source, or is about to. Without one, there is nothing to compare with. */
+    private volatile boolean hasRelay;
 
     /** A request to check where the data source leads now. */
     private record Lookup(CompletableFuture<OutboxLocation> result, long deadlineNanos) {
@@ -63,7 +59,6 @@ public final class OutboxLocator {
     public OutboxLocator(DataSource database, OutboxTable named) {
         this.database = database;
         this.named = named;
-        this.doubts = new FailureLog(LOG, named.table().name());
     }
 
     /** Creates a daemon thread that inherits no tenant from the current one. */
@@ -75,13 +70,11 @@ public final class OutboxLocator {
                 .unstarted(task);
     }
 
-    /** Takes note that a relay reads from the data source, or is about to. */
+    /** Takes note that a relay is about to start, and looks for its database unless that is known. */
     public void expectRelay() {
-        try {
-            routing = database.isWrapperFor(
-                    Class.forName(SPRING_ROUTER, false, database.getClass().getClassLoader()));
-        } catch (ClassNotFoundException | SQLException | RuntimeException e) {
-            routing = false; // any other router shows once a put reaches a second database
+        hasRelay = true;
+        if (location == null) {
+            var unused = await(requestLookup());
         }
     }
 
@@ -91,6 +84,7 @@ public final class OutboxLocator {
      * @throws IllegalStateException if the relay could never work
      */
     public void requireUsable() {
+        hasRelay = true;
         Lookup lookup = new Lookup();
         lookups.execute(() -> lookUp(lookup, /* known= */ null));
         if (await(lookup) == null) {
@@ -119,28 +113,29 @@ public final class OutboxLocator {
      */
     OutboxTable forRelay(Connection connection) throws SQLException {
         OutboxLocation known = location;
-        return (known != null && known.isReachedBy(connection) ? known : find(connection)).outbox;
+        return (known != null && !known.stale && known.isReachedBy(connection) ? known : find(connection)).outbox;
     }
 
     /** Takes note of a failed statement, so that a relay checks again before it puts any more items. */
     void failed(Throwable failure) {
-        if (failure instanceof SQLException e && SqlErrors.isRefusal(e)) {
-            location = null; // the table may have moved to another schema, or a privilege may be gone
+        OutboxLocation known = location;
+        if (known != null && failure instanceof SQLException e && SqlErrors.isRefusal(e)) {
+            known.stale = true; // the table may have moved to another schema, or a privilege may be gone
         }
     }
 
     /**
      * Returns the table into which a producer's connection must write for the relay to find the row.
      *
-     * @throws IllegalStateException if the connection leads to another database, or may do so behind a router
+     * @throws IllegalStateException if the connection leads to another database, or if that cannot be checked
      */
     public OutboxTable forProducer(Connection connection, String queue) throws SQLException {
         OutboxLocation known = location;
-        if (known == null && !routing) {
+        if (!hasRelay) {
             return named;
         }
         if (known != null && known.isReachedBy(connection)) {
-            return known.outbox;
+            return known.stale ? named : known.outbox;
         }
         // After a failover, a producer can reach the new database before the relay does.
         OutboxLocation current = await(requestLookup());
@@ -148,20 +143,16 @@ public final class OutboxLocator {
             if (current.isReachedBy(connection)) {
                 return current.outbox;
             }
-            current.routed = true;
             throw new IllegalStateException("cannot use the outbox for " + queue + ", because the connection leads to"
                     + " another database than the one in which the relay reads " + named.table() + ". The likely cause"
                     + " is a routing data source, for tenants or read replicas. Make the call in a read-write"
                     + " transaction on the default database, or do without the outbox");
         }
-        if (known == null || routing || known.routed) {
-            throw new IllegalStateException("cannot use the outbox for " + queue + ", because the routing data source"
-                    + " may lead to a database in which no relay reads " + named.table() + ", and its default database"
-                    + " cannot be checked now. Retry once that is available, and has the tables and a free connection");
-        }
-        // The lookup may be waiting for the database that has failed.
-        doubts.warn("cannot tell whether a put is on the relay's database; its row is relayed only if it is");
-        return named;
+        // This may be a failover too, but any data source can be a router, and no relay would find the row then.
+        throw new IllegalStateException("cannot use the outbox for " + queue + ", because the connection may lead to a"
+                + " database in which no relay reads " + named.table()
+                + ", and the data source's default database cannot"
+                + " be checked now. Retry once that is available, and has the tables and a free connection");
     }
 
     private Lookup requestLookup() {
@@ -195,7 +186,8 @@ public final class OutboxLocator {
                 NetworkTimeout _ = NetworkTimeout.set(connection, NETWORK_TIMEOUT)) {
             // The commit keeps the settings that a pool has made in a transaction that it left open.
             Table.inTransaction(connection, transaction -> {
-                found.set(known != null && known.isConfirmedBy(transaction) ? known : find(transaction));
+                found.set(
+                        known != null && !known.stale && known.isConfirmedBy(transaction) ? known : find(transaction));
             });
         } catch (SQLException | RuntimeException | Error e) {
             failed(e);
@@ -214,8 +206,9 @@ public final class OutboxLocator {
                     : "If no other instance uses this database, set baton.outbox.mark-embedded-rows=false to deliver"
                             + " the unmarked ones";
             LOG.warn(
-                    "the outbox has rows that this instance leaves alone, because an instance with an embedded server"
-                            + " marks its rows, and relays only those. " + remedy + " path={}",
+                    "the outbox has rows that this instance leaves alone, because an instance with an embedded server, or"
+                            + " one from Testcontainers or Docker Compose, marks its rows, and relays only those. "
+                            + remedy + " path={}",
                     named.table());
         }
         location = found;
