@@ -21,11 +21,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** Tasks follow the test's clock, so these tests never sleep. */
 @BatonTest
-@SpringBootTest(
-        properties = {
-            "baton.outbox.clock=testClock",
-            "spring.datasource.url=jdbc:h2:mem:payments" // keeps these orders out of the shipments of other tests
-        })
+// A database of its own keeps these orders out of the shipments of other tests.
+@SpringBootTest(properties = "spring.datasource.url=jdbc:h2:mem:payments")
 class PaymentsTest {
     private static final List<Warehouse.Order> RESTOCKS = new CopyOnWriteArrayList<>();
 

@@ -47,6 +47,11 @@ public final class BatonDockerComposeAutoConfiguration {
         }
 
         @Override
+        public boolean isFromCompose() {
+            return true;
+        }
+
+        @Override
         public String describeSource() {
             return members.stream()
                     .map(ComposeConnectionDetailsFactory.Member::describeSource)

@@ -13,4 +13,9 @@ public interface ServiceConnectionDetails extends BatonConnectionDetails {
     default boolean usesSslProperties() {
         return SpringBootVersion.getVersion().startsWith("3.4.");
     }
+
+    /** Returns true for Docker Compose, and false for Testcontainers. */
+    default boolean isFromCompose() {
+        return false;
+    }
 }

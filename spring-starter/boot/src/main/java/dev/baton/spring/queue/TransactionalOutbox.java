@@ -12,6 +12,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
+import dev.baton.spring.internal.ServiceConnectionDetails;
 import dev.baton.spring.jdbc.ManagedDataSource;
 import dev.baton.spring.jdbc.RequiredTable;
 import dev.baton.spring.transaction.CallKind;
@@ -30,6 +31,8 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.SmartLifecycle;
@@ -40,12 +43,15 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Writes items and tasks to a {@link JdbcOutbox} in Spring's transactions, and runs its relay. Thread-safe. */
 final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializingSingleton, SmartLifecycle {
     static final String ENABLED = "baton.outbox.enabled";
 
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionalOutbox.class);
+    private static final String TEST_CLOCK = "dev.baton.testing.TestClock";
     private static final String MANAGER = "baton.outbox.transaction-manager";
     private static final String EMBEDDED_SERVER_BEAN = "embeddedBatonServer";
     private static final String TEST_SERVER_BEAN = "batonTestConnectionDetails";
@@ -111,7 +117,10 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
 
     private InstantSource clock() {
         String name = properties.clock();
-        if (name == null || name.isEmpty()) {
+        if (name == null) {
+            return testClockOrRealTime();
+        }
+        if (name.isEmpty()) {
             return InstantSource.system();
         }
         if (beans.containsBean(name) && beans.getBean(name) instanceof InstantSource found) {
@@ -125,7 +134,22 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
                 names.isEmpty() ? "Declare one, or remove the property." : "Name one of the beans " + names + ".");
     }
 
-    /** Each test server has a mark of its own, because cached contexts with other servers and clocks run beside it. */
+    private InstantSource testClockOrRealTime() {
+        if (!ClassUtils.isPresent(TEST_CLOCK, getClass().getClassLoader())) {
+            return InstantSource.system(); // without creating a lazy clock
+        }
+        // A test often declares its clock with the type that the application injects.
+        List<InstantSource> clocks = beans.getBeansOfType(InstantSource.class, false, true).values().stream()
+                .filter(clock -> clock.getClass().getName().equals(TEST_CLOCK))
+                .distinct()
+                .toList();
+        if (clocks.size() > 1) {
+            LOG.warn(
+                    "tasks follow the real time, because there are several TestClock beans; name one in baton.outbox.clock");
+        }
+        return clocks.size() == 1 ? clocks.get(0) : InstantSource.system();
+    }
+
     private String mark() {
         if (!properties.markEmbeddedRows()) {
             return "";
@@ -133,12 +157,20 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
         if (beans.containsBean(EMBEDDED_SERVER_BEAN)) {
             return "embedded";
         }
-        if (!beans.containsBean(TEST_SERVER_BEAN)) {
-            return "";
+        if (beans.containsBean(TEST_SERVER_BEAN)) {
+            return markOfTest(beans.getBean(TEST_SERVER_BEAN, BatonConnectionDetails.class));
         }
-        String servers =
-                beans.getBean(TEST_SERVER_BEAN, BatonConnectionDetails.class).getConnectString();
-        return "test-" + Integer.toHexString(servers.hashCode());
+        if (beans.getBeanProvider(BatonConnectionDetails.class).getIfUnique()
+                instanceof ServiceConnectionDetails service) {
+            // A service of Docker Compose can get another port at each start, and its tasks must still run then.
+            return service.isFromCompose() ? "compose" : markOfTest(service);
+        }
+        return "";
+    }
+
+    /** Each test server has a mark of its own, because cached contexts with other servers and clocks run beside it. */
+    private static String markOfTest(BatonConnectionDetails server) {
+        return "test-" + Integer.toHexString(server.getConnectString().hashCode());
     }
 
     private DataSource dataSource() {

@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.client.BatonClient;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
+import dev.baton.spring.queue.BatonOutboxAutoConfiguration;
+import dev.baton.spring.queue.BatonQueueAutoConfiguration;
+import dev.baton.spring.queue.QueueTemplate;
 import java.lang.reflect.Constructor;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.docker.compose.core.ConnectionPorts;
@@ -20,6 +26,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
@@ -170,5 +178,28 @@ class DockerComposeTest {
                         .hasNotFailed()
                         .hasSingleBean(BatonClient.class)
                         .doesNotHaveBean(BatonDockerComposeAutoConfiguration.class));
+    }
+
+    @Test
+    void theOutboxKeepsItsTasksApartFromThoseOfADeploymentAlsoAfterARestartOnAnotherPort() {
+        DataSource database = new DriverManagerDataSource("jdbc:h2:mem:compose;DB_CLOSE_DELAY=-1");
+        UnaryOperator<ApplicationContextRunner> withOutbox = application -> application
+                .withConfiguration(
+                        AutoConfigurations.of(BatonQueueAutoConfiguration.class, BatonOutboxAutoConfiguration.class))
+                .withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(database))
+                .withPropertyValues("baton.outbox.enabled=true");
+
+        withOutbox
+                .apply(with(new Service("a", "baton", 1)))
+                .run(context -> context.getBean(QueueTemplate.class).schedule("mails", "k", "x", Instant.MAX));
+
+        withOutbox
+                .apply(runner)
+                .run(context -> assertThat(context.getBean(QueueTemplate.class).countTasks())
+                        .isEmpty());
+        withOutbox
+                .apply(with(new Service("a", "baton", 2)))
+                .run(context -> assertThat(context.getBean(QueueTemplate.class).countTasks())
+                        .containsKey("mails"));
     }
 }

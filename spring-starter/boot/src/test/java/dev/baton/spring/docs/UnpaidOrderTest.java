@@ -15,7 +15,7 @@ import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** Runs the example with a clock in {@code docs/spring/testing.md}. */
-@SpringBootTest(properties = "baton.outbox.clock=testClock")
+@SpringBootTest
 @BatonTest
 class UnpaidOrderTest {
     @TestConfiguration

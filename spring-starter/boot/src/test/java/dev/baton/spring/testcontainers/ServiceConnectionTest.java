@@ -7,7 +7,13 @@ import dev.baton.client.event.ConnectionState;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
+import dev.baton.spring.queue.BatonOutboxAutoConfiguration;
+import dev.baton.spring.queue.BatonQueueAutoConfiguration;
+import dev.baton.spring.queue.QueueTemplate;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -16,6 +22,8 @@ import org.springframework.boot.testcontainers.service.connection.ServiceConnect
 import org.springframework.boot.testcontainers.service.connection.ServiceConnectionAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 
 /**
  * Checks that {@code @ServiceConnection} takes connection details from a container. The containers here have an address
@@ -85,6 +93,25 @@ class ServiceConnectionTest {
         @Bean
         StandIn zookeeper() {
             return new StandIn("zookeeper:3.9.5");
+        }
+    }
+
+    @Test
+    void theOutboxKeepsItsTasksApartFromThoseOfADeploymentAndOfOtherContainers() {
+        DataSource database = new DriverManagerDataSource("jdbc:h2:mem:containers;DB_CLOSE_DELAY=-1");
+        ApplicationContextRunner deployment = runner.withConfiguration(
+                        AutoConfigurations.of(BatonQueueAutoConfiguration.class, BatonOutboxAutoConfiguration.class))
+                .withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(database))
+                .withPropertyValues("baton.outbox.enabled=true");
+        ApplicationContextRunner test = deployment.withUserConfiguration(OfficialImage.class);
+
+        StandIn.address = "127.0.0.1:1";
+        test.run(context -> context.getBean(QueueTemplate.class).schedule("mails", "k", "x", Instant.MAX));
+
+        StandIn.address = "127.0.0.1:2";
+        for (ApplicationContextRunner other : List.of(deployment, test)) {
+            other.run(context -> assertThat(context.getBean(QueueTemplate.class).countTasks())
+                    .isEmpty());
         }
     }
 }
