@@ -359,6 +359,24 @@ public final class JdbcOutbox {
         return tasksWith(connection, queue, key).cancel(connection, queue, key);
     }
 
+    /** Like {@link #runNow}, but only if the task still has the given due time and payload. */
+    @InternalApi
+    public boolean runIfUnchanged(Connection connection, String queue, WaitingTask<byte[]> task) throws SQLException {
+        return tasksWith(connection, queue, task.key())
+                .runIfUnchanged(connection, unchanged(queue, task), clock.instant());
+    }
+
+    /** Like {@link #cancel}, but only if the task still has the given due time and payload. */
+    @InternalApi
+    public boolean cancelIfUnchanged(Connection connection, String queue, WaitingTask<byte[]> task)
+            throws SQLException {
+        return tasksWith(connection, queue, task.key()).cancelIfUnchanged(connection, unchanged(queue, task));
+    }
+
+    private static NewTask unchanged(String queue, WaitingTask<byte[]> task) {
+        return new NewTask(queue, task.key(), task.payload(), "", DueTime.of(task.dueAt()));
+    }
+
     /**
      * Returns the waiting task with a key, as the connection's transaction sees it. Locks nothing.
      *

@@ -118,6 +118,34 @@ abstract class TaskSupportSuite extends TaskSuite {
     }
 
     @Test
+    void aShownTaskIsRunOrCancelledOnlyIfItIsUnchanged() throws SQLException {
+        Connection connection = closeAfterTest(source.getConnection());
+        Instant due = NEXT_MONTH.plusNanos(7);
+        outbox.schedule(connection, queue, "k", new byte[] {'a'}, due);
+        WaitingTask<byte[]> shown = outbox.findTask(connection, queue, "k").orElseThrow();
+
+        for (WaitingTask<byte[]> later : List.of(
+                new WaitingTask<>("k", due, new byte[] {'A'}),
+                new WaitingTask<>("k", due, new byte[] {'a', ' '}),
+                new WaitingTask<>("k", due.plusNanos(1), new byte[] {'a'}),
+                new WaitingTask<>("k", due.plusMillis(1), new byte[] {'a'}))) {
+            outbox.schedule(connection, queue, "k", later.payload(), later.dueAt());
+            assertThat(outbox.runIfUnchanged(connection, queue, shown)).isFalse();
+            assertThat(outbox.cancelIfUnchanged(connection, queue, shown)).isFalse();
+        }
+
+        shown = outbox.findTask(connection, queue, "k").orElseThrow();
+        assertThat(outbox.runIfUnchanged(connection, queue, shown)).isTrue();
+        shown = outbox.findTask(connection, queue, "k").orElseThrow();
+        assertThat(shown.dueAt()).isBeforeOrEqualTo(Instant.now());
+        assertThat(outbox.runIfUnchanged(connection, queue, shown))
+                .as("already due")
+                .isTrue();
+        assertThat(outbox.cancelIfUnchanged(connection, queue, shown)).isTrue();
+        assertThat(waitingKeys()).isEmpty();
+    }
+
+    @Test
     void runningAMissingKeyHoldsUpNoOtherKey() throws SQLException {
         Connection open = begin(Connection.TRANSACTION_REPEATABLE_READ);
         Connection other = closeAfterTest(source.getConnection());

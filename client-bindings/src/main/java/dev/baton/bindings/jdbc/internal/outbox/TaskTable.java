@@ -43,7 +43,7 @@ public record TaskTable(OutboxTable outbox) {
 
     private record Due(String queue, byte[] id) {}
 
-    /** A task to be written. */
+    /** A task to be written, or to be compared with a row. */
     public record NewTask(String queue, String key, byte[] item, String trace, DueTime due) {}
 
     @FunctionalInterface
@@ -118,6 +118,26 @@ public record TaskTable(OutboxTable outbox) {
             }
             return found;
         });
+    }
+
+    /** Makes a task due if its row still has the same due time and payload, and returns whether it has. */
+    public boolean runIfUnchanged(Connection connection, NewTask task, Instant now) throws SQLException {
+        DueTime due = task.due().toInstant().isAfter(now) ? DueTime.of(now, now) : task.due();
+        String update =
+                "UPDATE " + table() + " SET due_at = " + due.millis() + ", rounding_nanos = " + due.roundingNanos();
+        return executeIfUnchanged(connection, update, task);
+    }
+
+    /** Deletes a task if its row still has the same due time and payload, and returns whether it has. */
+    public boolean cancelIfUnchanged(Connection connection, NewTask task) throws SQLException {
+        return executeIfUnchanged(connection, "DELETE FROM " + table(), task);
+    }
+
+    private boolean executeIfUnchanged(Connection connection, String change, NewTask task) throws SQLException {
+        String sql = change + " WHERE id = ? AND due_at = ? AND COALESCE(rounding_nanos, 0) = ? AND payload = ?";
+        DueTime due = task.due();
+        byte[] id = idOf(task.queue(), task.key());
+        return tableOfCaller().execute(connection, sql, id, due.millis(), due.roundingNanos(), task.item()) > 0;
     }
 
     /**
