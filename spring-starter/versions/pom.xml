@@ -249,6 +249,7 @@
                     <include>**/SharedClientTest.java</include>
                     <include>**/CommandLineVariablesTest.java</include>
                     <include>**/TwoRegistriesTest.java</include>
+                    <include>**/OutboxCheckTest.java</include>
                     <include>**/DockerComposeTest.java</include>
                     <include>**/ServiceConnection*Test.java</include>
                     <include>**/BatonTestWithSpringTest.java</include>

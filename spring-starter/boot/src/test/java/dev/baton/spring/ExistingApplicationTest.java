@@ -132,6 +132,7 @@ class ExistingApplicationTest {
                             "batonJobRegistry",
                             "batonJobs",
                             // @QueueListener
+                            "batonOutboxCheck",
                             "batonQueueConsumers",
                             "batonQueueListeners",
                             "batonQueueTemplate",

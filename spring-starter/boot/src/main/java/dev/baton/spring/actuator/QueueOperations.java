@@ -15,6 +15,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,11 +34,27 @@ record QueueOperations(QueueTemplate queues, List<String> consumed) {
             @Nullable String after,
             @Nullable Integer limit,
             @Nullable String payload,
-            @Nullable String dueAt) {
+            @Nullable String dueAt,
+            @Nullable String version) {
+        Request(
+                @Nullable String queue,
+                @Nullable String key,
+                @Nullable String prefix,
+                @Nullable String from,
+                @Nullable String until,
+                @Nullable String after,
+                @Nullable Integer limit,
+                @Nullable String payload,
+                @Nullable String dueAt) {
+            this(queue, key, prefix, from, until, after, limit, payload, dueAt, null);
+        }
+
         /** Refuses the fields that an action would ignore, such as a key that is meant to narrow it. */
         void allowOnly(String... fields) {
-            List<String> names = List.of("key", "prefix", "from", "until", "after", "limit", "payload", "dueAt");
-            List<@Nullable Object> values = Arrays.asList(key, prefix, from, until, after, limit, payload, dueAt);
+            List<String> names =
+                    List.of("key", "prefix", "from", "until", "after", "limit", "payload", "dueAt", "version");
+            List<@Nullable Object> values =
+                    Arrays.asList(key, prefix, from, until, after, limit, payload, dueAt, version);
             for (int i = 0; i < names.size(); i++) {
                 if (values.get(i) != null && !List.of(fields).contains(names.get(i))) {
                     throw new IllegalArgumentException("this action takes no " + names.get(i) + ", but only queue"
@@ -52,6 +69,7 @@ record QueueOperations(QueueTemplate queues, List<String> consumed) {
         switch (action) {
             case "list" -> request.allowOnly("prefix", "from", "until", "after", "limit");
             case "schedule-if-absent" -> request.allowOnly("key", "payload", "dueAt");
+            case "run", "cancel" -> request.allowOnly("key", "version");
             default -> request.allowOnly("key");
         }
         return switch (action) {
@@ -60,18 +78,38 @@ record QueueOperations(QueueTemplate queues, List<String> consumed) {
                         .map(task -> Map.<String, Object>of("found", true, "task", describe(task)))
                         .orElse(Map.of("found", false));
             case "list" -> describe(queues.listTasks(queue, queryOf(request), byte[].class));
-            case "run" -> accepted(queues.runNow(queue, required("key", request.key())));
-            case "cancel" -> accepted(queues.cancel(queue, required("key", request.key())));
+            case "run", "cancel" ->
+                accepted(runOrCancel(action.equals("run"), queue, required("key", request.key()), request.version()));
             case "schedule-if-absent" ->
-                accepted(queues.scheduleIfAbsent(
-                        queue,
-                        required("key", request.key()),
-                        required("payload", request.payload()),
-                        timeOf("dueAt", required("dueAt", request.dueAt()))));
+                accepted(queues.forOperators()
+                        .scheduleIfAbsent(
+                                queue,
+                                required("key", request.key()),
+                                required("payload", request.payload()),
+                                timeOf("dueAt", required("dueAt", request.dueAt()))));
             default ->
                 throw new IllegalArgumentException(
                         "unknown action '" + action + "'; expected find, list, run, cancel or schedule-if-absent");
         };
+    }
+
+    /** With a version, spares a task that has taken the key since the operator saw it. */
+    private boolean runOrCancel(boolean run, String queue, String key, @Nullable String version) {
+        QueueTemplate tasks = queues.forOperators();
+        if (version == null) {
+            return run ? tasks.runNow(queue, key) : tasks.cancel(queue, key);
+        }
+        // The lookup only turns the checksum back into values. The statement that makes the change compares those.
+        return tasks.findTask(queue, key, byte[].class)
+                .filter(task -> versionOf(task).equals(version))
+                .map(task -> run ? tasks.runIfUnchanged(queue, task) : tasks.cancelIfUnchanged(queue, task))
+                .orElse(false);
+    }
+
+    /** Returns a checksum of a task's due time and payload. */
+    private static String versionOf(WaitingTask<byte[]> task) {
+        String content = task.dueAt() + " " + Base64.getEncoder().encodeToString(task.payload());
+        return UUID.nameUUIDFromBytes(content.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
     Map<String, Object> onQueue(String action, Request request) {
@@ -154,6 +192,7 @@ record QueueOperations(QueueTemplate queues, List<String> consumed) {
         description.put("key", task.key());
         description.put("dueAt", task.dueAt().toString());
         addPayload(description, task.payload());
+        description.put("version", versionOf(task));
         return description;
     }
 

@@ -8,7 +8,6 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.internal.AotBuild;
 import dev.baton.spring.internal.PostProcessorConfiguration;
 import dev.baton.spring.recipes.RecipeLifecycle;
-import dev.baton.spring.transaction.CallKind;
 import dev.baton.spring.transaction.TransactionGuardConfiguration;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -60,7 +59,13 @@ public final class BatonQueueAutoConfiguration extends PostProcessorConfiguratio
                     "the outbox works with JDBC and JPA, but spring-jdbc is not on the class path",
                     "Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa, or set the property to false.");
         }
-        return new QueueTemplate(queues, found, enabled == null ? CallKind.PUT : CallKind.BEST_EFFORT_PUT, beans);
+        return new QueueTemplate(queues, found, found == null && enabled == null, beans, /* forOperators= */ false);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    OutboxCheck batonOutboxCheck() {
+        return new OutboxCheck(beans(), environment());
     }
 
     @Bean

@@ -6,8 +6,11 @@ import dev.baton.bindings.jdbc.WaitingTask;
 import dev.baton.client.DataCodec;
 import dev.baton.data.InternalApi;
 import dev.baton.recipes.queue.DueWork;
+import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueConsumer;
+import dev.baton.recipes.scheduler.JobContext;
+import dev.baton.spring.intercept.LeaseScope;
 import dev.baton.spring.transaction.CallKind;
 import dev.baton.spring.transaction.TransactionState;
 import dev.baton.spring.transaction.Transactions;
@@ -33,8 +36,9 @@ import org.springframework.util.function.SingletonSupplier;
  * }</pre>
  *
  * <p>A queue is a name below {@code /queues}, or an absolute path. A {@code byte[]} is stored as is, a {@code String}
- * as UTF-8, and any other payload as JSON from the application's Jackson mapper. An object in which Jackson finds no
- * properties is refused with an {@link IllegalArgumentException}, because it would arrive empty.
+ * as UTF-8, and any other payload as JSON from the application's Jackson mapper. An object at any depth that would arrive
+ * empty, because Jackson sees none of its fields, is refused with an {@link IllegalArgumentException}. So is a name that
+ * ends with a space.
  *
  * <p>An item from {@link #put} stays in the queue if the surrounding transaction rolls back, and a listener can get it
  * before that transaction commits. {@link #putAfterCommit} avoids both. For work that is due much later, or that may
@@ -43,9 +47,11 @@ import org.springframework.util.function.SingletonSupplier;
 public class QueueTemplate {
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(10);
 
+    /** Whether {@code baton.outbox.enabled} is not set. */
+    final boolean isOutboxUndecided;
+
     private final WorkQueues queues;
     private final @Nullable Outbox outbox;
-    private final CallKind putWithoutOutbox;
     private final ListableBeanFactory beans;
 
     /** Looked up on first use, because a bean's declared type may not reveal that it is reactive. */
@@ -63,6 +69,10 @@ public class QueueTemplate {
 
         boolean cancel(String queue, String key);
 
+        boolean runIfUnchanged(String queue, WaitingTask<byte[]> task);
+
+        boolean cancelIfUnchanged(String queue, WaitingTask<byte[]> task);
+
         Optional<WaitingTask<byte[]>> findTask(String queue, String key);
 
         TaskPage<byte[]> listTasks(String queue, TaskQuery query);
@@ -72,12 +82,18 @@ public class QueueTemplate {
         void deliverDue(Duration timeout, List<WorkQueueConsumer> consumers);
     }
 
-    QueueTemplate(WorkQueues queues, @Nullable Outbox outbox, CallKind putWithoutOutbox, ListableBeanFactory beans) {
+    /** @param forOperators whether the callers are Baton's own, which have no reactive transaction */
+    QueueTemplate(
+            WorkQueues queues,
+            @Nullable Outbox outbox,
+            boolean isOutboxUndecided,
+            ListableBeanFactory beans,
+            boolean forOperators) {
         this.queues = queues;
         this.outbox = outbox;
-        this.putWithoutOutbox = putWithoutOutbox;
+        this.isOutboxUndecided = isOutboxUndecided;
         this.beans = beans;
-        this.hasReactiveManager = SingletonSupplier.of(() -> Transactions.hasReactiveManager(beans));
+        this.hasReactiveManager = SingletonSupplier.of(() -> !forOperators && Transactions.hasReactiveManager(beans));
     }
 
     /**
@@ -130,8 +146,7 @@ public class QueueTemplate {
             throw new IllegalArgumentException("delay is " + delay.toMillis() + "ms; it must not be negative");
         }
         String subject = "an item for " + queue;
-        TransactionState state = TransactionState.current();
-        if (state == TransactionState.NONE && hasReactiveManager.get()) {
+        if (mayBeInReactiveTransaction()) {
             throw new IllegalStateException(
                     subject + " would be added even if a reactive transaction rolls back, and the"
                             + " application has a reactive transaction manager. Call putAfterCommit in a JDBC or JPA transaction,"
@@ -143,6 +158,8 @@ public class QueueTemplate {
             outbox.put(queue, item, delay);
             return;
         }
+        TransactionState state = TransactionState.current();
+        CallKind putWithoutOutbox = isOutboxUndecided ? CallKind.PUT : CallKind.BEST_EFFORT_PUT;
         putWithoutOutbox.check(state, subject);
         if (!putWithoutOutbox.isDeferredIn(state)
                 || !PendingPuts.deferStart(() -> queues.startPut(queue, item, delay))) {
@@ -153,8 +170,8 @@ public class QueueTemplate {
     /**
      * Schedules a task: an item that waits in the database, and is added to the queue at a given time. It replaces the
      * waiting task with the same queue and key. If that task was due and is already on its way to the queue, both run.
-     * A task runs at least once, and is never early by the clock of the instance that finds it due, which {@code
-     * baton.outbox.clock} can name.
+     * A task runs at least once, and is never early by the clock of the instance that finds it due. That is the bean that
+     * {@code baton.outbox.clock} names, or else the only {@code TestClock} bean, or else the real time.
      *
      * <p>The call commits or rolls back with this thread's transaction, and commits immediately if there is none. It
      * cannot join a reactive transaction. It never waits for the ensemble, but it waits for another open transaction that has scheduled
@@ -165,10 +182,12 @@ public class QueueTemplate {
      * @throws IllegalArgumentException if the key is empty, is longer than 500 characters, or contains U+0000. The
      *     transaction remains usable
      * @throws IllegalStateException without {@code baton.outbox.enabled=true}, in a read-only transaction, in one
-     *     on another database than the outbox's, or on one of Reactor's non-blocking threads that has no transaction
+     *     on another database than the outbox's, or if this thread has no transaction, but the call may be part of a
+     *     reactive one: on one of Reactor's non-blocking threads, or if the application has a reactive transaction
+     *     manager and this is not the thread of a job or a listener
      */
     public void schedule(String queue, String key, Object payload, Instant time) {
-        Outbox tasks = requireOutbox(queue);
+        Outbox tasks = outboxForChange(queue);
         queues.track(queue);
         tasks.schedule(queue, key, queues.encode(payload), Objects.requireNonNull(time, "time"));
     }
@@ -180,7 +199,7 @@ public class QueueTemplate {
      * @return true if the task was added, also if an earlier one with its key is already on its way or running
      */
     public boolean scheduleIfAbsent(String queue, String key, Object payload, Instant time) {
-        Outbox tasks = requireOutbox(queue);
+        Outbox tasks = outboxForChange(queue);
         queues.track(queue);
         return tasks.scheduleIfAbsent(queue, key, queues.encode(payload), Objects.requireNonNull(time, "time"));
     }
@@ -191,7 +210,7 @@ public class QueueTemplate {
      * @return false if there is no such task, or if it was due and is already on its way to the queue
      */
     public boolean runNow(String queue, String key) {
-        return requireOutbox(queue).runNow(queue, key);
+        return outboxForChange(queue).runNow(queue, key);
     }
 
     /**
@@ -201,7 +220,7 @@ public class QueueTemplate {
      *     due and is already on its way to the queue
      */
     public boolean cancel(String queue, String key) {
-        return requireOutbox(queue).cancel(queue, key);
+        return outboxForChange(queue).cancel(queue, key);
     }
 
     /**
@@ -255,7 +274,7 @@ public class QueueTemplate {
     }
 
     /**
-     * For tests: delivers everything that is due by the clock that {@code baton.outbox.clock} names, and waits until this
+     * For tests: delivers everything that is due by the {@linkplain #schedule clock of the tasks}, and waits until this
      * application's listeners have finished their items, including the tasks that they schedule for now. An item is
      * finished once it is acknowledged or a dead letter, so this waits for retries, which follow the real time. It does not
      * wait for the items of a paused queue, or of one without a listener in this application.
@@ -285,13 +304,31 @@ public class QueueTemplate {
         return outbox;
     }
 
-    /** A reactive transaction is in the subscriber's context, which a blocking method cannot see. */
+    private Outbox outboxForChange(String queue) {
+        if (outbox != null && mayBeInReactiveTransaction() && !isInJobOrListener()) {
+            throw new IllegalStateException("a task for " + queue + " would stay changed even if a reactive transaction"
+                    + " rolls back, and the application has a reactive transaction manager. Make the call in a JDBC or JPA"
+                    + " transaction, after any reactive one has completed.");
+        }
+        return requireOutbox(queue);
+    }
+
+    /** A reactive transaction is in the subscriber's context, which a blocking method cannot see on any thread. */
+    private boolean mayBeInReactiveTransaction() {
+        return TransactionState.current() == TransactionState.NONE && hasReactiveManager.get();
+    }
+
+    private static boolean isInJobOrListener() {
+        return LeaseScope.leases(LeaseScope.current()).stream()
+                .anyMatch(lease -> lease instanceof JobContext || lease instanceof WorkItem);
+    }
+
     private static void refuseNonBlockingThread(String subject) {
         if (Transactions.isOnNonBlockingThread() && TransactionState.current() == TransactionState.NONE) {
             throw new IllegalStateException(
-                    subject + " cannot be written on one of Reactor's non-blocking threads,"
-                            + " because the call blocks, and would not roll back with a reactive transaction. Make it on"
-                            + " Schedulers.boundedElastic(), in a JDBC or JPA transaction or after the reactive one has completed.");
+                    subject + " cannot be used on one of Reactor's non-blocking threads, because"
+                            + " the call blocks. It does not roll back with a reactive transaction on any thread, so let that"
+                            + " complete first, and then make the call on a thread that may block.");
         }
     }
 
@@ -306,5 +343,23 @@ public class QueueTemplate {
     @InternalApi
     public WorkQueue<byte[]> queueWithoutMeters(String queue) {
         return queues.untracked(queue);
+    }
+
+    /** Returns a template for Baton's endpoint, which also changes tasks beside a reactive transaction manager. */
+    @InternalApi
+    public QueueTemplate forOperators() {
+        return new QueueTemplate(queues, outbox, isOutboxUndecided, beans, /* forOperators= */ true);
+    }
+
+    /** Like {@link #runNow}, but only if the task still has the given due time and payload. */
+    @InternalApi
+    public boolean runIfUnchanged(String queue, WaitingTask<byte[]> task) {
+        return outboxForChange(queue).runIfUnchanged(queue, task);
+    }
+
+    /** Like {@link #cancel}, but only if the task still has the given due time and payload. */
+    @InternalApi
+    public boolean cancelIfUnchanged(String queue, WaitingTask<byte[]> task) {
+        return outboxForChange(queue).cancelIfUnchanged(queue, task);
     }
 }

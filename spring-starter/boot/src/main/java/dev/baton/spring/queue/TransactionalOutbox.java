@@ -234,10 +234,26 @@ final class TransactionalOutbox implements QueueTemplate.Outbox, SmartInitializi
 
     @Override
     public boolean runNow(String queue, String key) {
+        return makeDue(queue, connection -> outbox().runNow(connection, WorkQueues.pathOf(queue), key));
+    }
+
+    @Override
+    public boolean runIfUnchanged(String queue, WaitingTask<byte[]> task) {
+        return makeDue(queue, connection -> outbox().runIfUnchanged(connection, WorkQueues.pathOf(queue), task));
+    }
+
+    private boolean makeDue(String queue, ConnectionCallback<Boolean> update) {
         TrackedTransaction own = transactionForTask(queue);
-        boolean found = write(own, connection -> outbox().runNow(connection, WorkQueues.pathOf(queue), key));
+        boolean found = write(own, update);
         wakeUpAfter(own);
         return found;
+    }
+
+    @Override
+    public boolean cancelIfUnchanged(String queue, WaitingTask<byte[]> task) {
+        return write(
+                transactionForTask(queue),
+                connection -> outbox().cancelIfUnchanged(connection, WorkQueues.pathOf(queue), task));
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
+import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.spring.annotation.QueueListener;
@@ -27,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.actuate.endpoint.InvocationContext;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -39,10 +41,12 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -99,6 +103,13 @@ class QueueOperationsTest {
             return new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:support;DB_CLOSE_DELAY=-1"));
         }
 
+        /** The endpoint changes tasks without a transaction, which the application's own code then must not. */
+        @Bean
+        @Lazy
+        ReactiveTransactionManager reactiveTransactions() {
+            throw new AssertionError("a lazy manager was created");
+        }
+
         @Bean
         JsonMapper mapper() {
             return new JsonMapper();
@@ -131,6 +142,11 @@ class QueueOperationsTest {
                         .invoke(new InvocationContext(SecurityContext.NONE, arguments));
     }
 
+    private void schedule(String queue, String key, Object payload, Instant time) {
+        new TransactionTemplate(context.getBean(JdbcTransactionManager.class))
+                .executeWithoutResult(transaction -> queues.schedule(queue, key, payload, time));
+    }
+
     @SuppressWarnings("unchecked")
     private Map<String, Object> call(String path, String... body) {
         return (Map<String, Object>) post(path, body);
@@ -140,9 +156,10 @@ class QueueOperationsTest {
     void aTaskIsFoundRunSeenToFailAtItsLineAndRetried() {
         String queue = "queue=letters";
         String key = "key=customer/42";
-        queues.schedule("letters", "customer/42", "reminder", Instant.parse(LATER));
-        assertThat(call("tasks/find", queue, key))
-                .containsEntry("task", Map.of("key", "customer/42", "dueAt", LATER, "payload", "reminder"));
+        schedule("letters", "customer/42", "reminder", Instant.parse(LATER));
+        assertThat(call("tasks/find", queue, key).get("task"))
+                .asInstanceOf(MAP)
+                .containsAllEntriesOf(Map.of("key", "customer/42", "dueAt", LATER, "payload", "reminder"));
 
         assertThat(call("tasks/run", queue, key)).containsEntry("accepted", true);
         await().atMost(PATIENCE).until(() -> call("queues/status", queue).containsKey("failingSince"));
@@ -177,8 +194,7 @@ class QueueOperationsTest {
         String queue = "queue=/elsewhere/notes";
         assertThat(call("tasks/schedule-if-absent", queue, "key=a", "payload={}", "dueAt=" + LATER))
                 .containsEntry("accepted", true);
-        queues.schedule(
-                "/elsewhere/notes", "b", new byte[] {-1}, Instant.parse(LATER).plusSeconds(1));
+        schedule("/elsewhere/notes", "b", new byte[] {-1}, Instant.parse(LATER).plusSeconds(1));
         assertThat(context.getBean(BatonEndpoint.class).count("tasks").toString())
                 .contains("/elsewhere/notes=2");
 
@@ -201,6 +217,33 @@ class QueueOperationsTest {
 
         assertThat(call("tasks/cancel", queue, "key=a")).containsEntry("accepted", true);
         assertThat(call("tasks/cancel", queue, "key=a")).containsEntry("accepted", false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"run", "cancel"})
+    void aVersionSparesATaskThatHasChangedSinceItWasShown(String action) {
+        Instant later = Instant.parse(LATER);
+        schedule("shown", action, new byte[] {-1}, later);
+        String shown = versionOf(action);
+
+        schedule("shown", action, new byte[] {-2}, later);
+        assertThat(change(action, shown)).containsEntry("accepted", false);
+        schedule("shown", action, new byte[] {-1}, later.plusNanos(1));
+        assertThat(change(action, shown)).containsEntry("accepted", false);
+
+        assertThat(change(action, versionOf(action))).containsEntry("accepted", true);
+        queues.deliverDue(PATIENCE);
+        assertThat(queues.findTask("shown", action, byte[].class)).isEmpty();
+    }
+
+    private String versionOf(String key) {
+        return (String)
+                ((Map<?, ?>) call("tasks/find", "queue=shown", "key=" + key).get("task")).get("version");
+    }
+
+    private Map<String, Object> change(String action, String version) {
+        var request = new QueueOperations.Request("shown", action, null, null, null, null, null, null, null, version);
+        return new QueueOperations(queues, List.of()).onTasks(action, request);
     }
 
     @ParameterizedTest

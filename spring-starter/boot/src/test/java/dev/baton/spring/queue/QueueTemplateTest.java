@@ -5,14 +5,23 @@ import static dev.baton.spring.queue.OutboxSuite.queues;
 import static dev.baton.spring.queue.OutboxSuite.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import dev.baton.bindings.jdbc.TaskQuery;
+import dev.baton.bindings.jdbc.WaitingTask;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
+import dev.baton.client.DataCodec;
 import dev.baton.client.error.RequestTooLargeException;
+import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.TestServer;
+import dev.baton.spring.annotation.ClusterScheduled;
 import dev.baton.spring.annotation.QueueListener;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.job.BatonJobAutoConfiguration;
+import dev.baton.spring.lock.BatonLockAutoConfiguration;
+import dev.baton.testing.TestClock;
 import dev.baton.testing.harness.RoundTrips;
 import io.micrometer.common.KeyValue;
 import io.micrometer.core.instrument.Gauge;
@@ -41,6 +50,7 @@ import org.springframework.beans.factory.config.BeanDefinitionCustomizer;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
@@ -139,10 +149,111 @@ class QueueTemplateTest {
                     queues.put(queue, "immediately");
                     transactions(context).executeWithoutResult(status -> queues.putAfterCommit(queue, "x"));
                     awaitFast().until(() -> queues.queue(queue).size() == 2);
-                    if (outbox) {
-                        queues.schedule(queue, "key", "x", tomorrow);
-                        assertThat(queues.cancel(queue, "key")).isTrue();
-                    }
+                });
+    }
+
+    @Test
+    void withAReactiveManagerAChangeOfATaskNeedsAJdbcTransaction() {
+        withReactiveManager(jdbc).withPropertyValues(OUTBOX).run(context -> {
+            QueueTemplate queues = queues(context);
+            transactions(context).executeWithoutResult(status -> queues.schedule(queue, "waits", "x", tomorrow));
+            List<Runnable> changes = List.of(
+                    () -> queues.schedule(queue, "new", "x", tomorrow),
+                    () -> queues.scheduleIfAbsent(queue, "absent", "x", tomorrow),
+                    () -> queues.runNow(queue, "waits"),
+                    () -> queues.cancel(queue, "waits"));
+            for (Runnable change : changes) {
+                for (Runnable call : List.<Runnable>of(change, () -> onNonBlockingThread(change))) {
+                    assertThatIllegalStateException()
+                            .isThrownBy(call::run)
+                            .withMessageContainingAll(queue, "reactive transaction manager", "JDBC")
+                            .withMessageNotContaining("boundedElastic");
+                }
+            }
+            assertThat(queues.listTasks(queue, TaskQuery.byDueTime(), String.class)
+                            .tasks())
+                    .containsExactly(new WaitingTask<>("waits", tomorrow, "x"));
+
+            transactions(context).executeWithoutResult(status -> changes.forEach(Runnable::run));
+            assertThat(queues.countTasks()).containsEntry(queue, 2L);
+        });
+    }
+
+    static class Background {
+        private final QueueTemplate queues;
+
+        Background(QueueTemplate queues) {
+            this.queues = queues;
+        }
+
+        @QueueListener("${queue}")
+        public void listen(String key) {
+            queues.schedule("/later", key, "x", Instant.MAX);
+        }
+
+        @ClusterScheduled(name = "${queue}", fixedDelay = 1_000)
+        public void job() {
+            queues.schedule("/later", "of the job", "x", Instant.MAX);
+        }
+    }
+
+    @Test
+    void withAReactiveManagerJobsAndListenersStillChangeTasks() {
+        withReactiveManager(jdbc)
+                .withConfiguration(
+                        AutoConfigurations.of(BatonJobAutoConfiguration.class, BatonLockAutoConfiguration.class))
+                .withPropertyValues(OUTBOX, "queue=" + queue, "spring.application.name=a")
+                .withBean(Background.class)
+                .run(context -> {
+                    queues(context).put(queue, "of the listener");
+                    awaitFast().until(() -> queues(context).countTasks().getOrDefault("/later", 0L) == 2);
+                });
+    }
+
+    static class Mail {
+        final List<String> sent = new CopyOnWriteArrayList<>();
+
+        @QueueListener("${queue} ")
+        public void send(String mail) {
+            sent.add(mail);
+        }
+    }
+
+    @Test
+    void aNameThatEndsWithASpaceIsRefused() {
+        jdbc.withPropertyValues(OUTBOX, "queue=" + queue)
+                .withBean(Mail.class)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll("ends with a space", "'/queues/" + queue + " '"));
+        jdbc.withPropertyValues(OUTBOX).run(context -> {
+            QueueTemplate queues = queues(context);
+            for (Runnable call : List.<Runnable>of(
+                    () -> queues.put("mail ", "x"),
+                    () -> queues.putAfterCommit("/queues/mail ", "x"),
+                    () -> queues.schedule("/queues/mail ", "k", "x", tomorrow))) {
+                assertThatIllegalArgumentException().isThrownBy(call::run).withMessageContaining("ends with a space");
+            }
+            queues.schedule("air mail", "k ", "x", tomorrow);
+        });
+    }
+
+    @Test
+    void whatIsStoredUnderSuchANameIsStillDeliveredByItsPath() {
+        String path = "/queues/" + queue + " ";
+        WorkQueue.on(client, path, DataCodec.utf8()).put("item");
+        jdbc.withPropertyValues(OUTBOX, "queue=/queues/" + queue, "baton.outbox.clock=clock")
+                .withBean("clock", TestClock.class, () -> new TestClock())
+                .withBean(Mail.class)
+                .run(context -> {
+                    QueueTemplate queues = queues(context);
+                    queues.schedule(queue, "k", "task", tomorrow);
+                    new JdbcTemplate(source).update("update baton_outbox_tasks set queue_path = ?", path);
+                    assertThat(queues.countTasks()).containsOnlyKeys(path);
+
+                    context.getBean(TestClock.class).advance(Duration.ofDays(2));
+                    queues.deliverDue(Duration.ofMinutes(1));
+                    assertThat(context.getBean(Mail.class).sent).containsExactlyInAnyOrder("item", "task");
                 });
     }
 
@@ -158,7 +269,7 @@ class QueueTemplateTest {
             for (Runnable call : calls) {
                 assertThatIllegalStateException()
                         .isThrownBy(() -> onNonBlockingThread(call))
-                        .withMessageContainingAll(queue, "non-blocking", "boundedElastic");
+                        .withMessageContainingAll(queue, "non-blocking", "thread that may block");
             }
             assertThat(queues.cancel(queue, "new")).isFalse();
             assertThat(queues.cancel(queue, "waits")).isTrue();
