@@ -26,14 +26,14 @@ record Jackson2PayloadMapper(ObjectMapper mapper) implements PayloadMapper {
 
     @Override
     public void write(Object payload, OutputStream out, EmptyObjectCheck check) throws IOException {
-        try (JsonGenerator generator =
-                new JsonGeneratorDelegate(mapper.createGenerator(out), /* delegateCopyMethods= */ false) {
-                    @Override
-                    public void writeEndObject() throws IOException {
-                        check.verify(currentValue(), getOutputContext().getCurrentName());
-                        super.writeEndObject();
-                    }
-                }) {
+        JsonGenerator target = mapper.createGenerator(out);
+        try (JsonGenerator generator = new JsonGeneratorDelegate(target, /* delegateCopyMethods= */ false) {
+            @Override
+            public void writeEndObject() throws IOException {
+                check.verify(target.currentValue(), target.getOutputContext().getCurrentName());
+                super.writeEndObject();
+            }
+        }) {
             mapper.writeValue(generator, payload);
         }
     }

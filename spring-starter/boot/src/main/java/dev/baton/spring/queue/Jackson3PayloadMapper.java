@@ -31,14 +31,14 @@ record Jackson3PayloadMapper(ObjectMapper mapper, ObjectWriter writer) implement
 
     @Override
     public void write(Object payload, OutputStream out, EmptyObjectCheck check) {
-        try (JsonGenerator generator =
-                new JsonGeneratorDelegate(writer.createGenerator(out), /* delegateCopyMethods= */ false) {
-                    @Override
-                    public JsonGenerator writeEndObject() {
-                        check.verify(currentValue(), streamWriteContext().currentName());
-                        return super.writeEndObject();
-                    }
-                }) {
+        JsonGenerator target = writer.createGenerator(out);
+        try (JsonGenerator generator = new JsonGeneratorDelegate(target, /* delegateCopyMethods= */ false) {
+            @Override
+            public JsonGenerator writeEndObject() {
+                check.verify(target.currentValue(), target.streamWriteContext().currentName());
+                return super.writeEndObject();
+            }
+        }) {
             writer.writeValue(generator, payload);
         }
     }

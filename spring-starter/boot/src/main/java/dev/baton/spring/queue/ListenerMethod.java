@@ -101,7 +101,8 @@ final class ListenerMethod implements ItemHandler<Object>, TracedHandler, Transa
             throw refusal(
                     "each payload would become a dead letter, because " + e.getMessage(),
                     "Make the class a record, or give it a constructor without parameters or one with @JsonCreator. With"
-                            + " Lombok's @Builder, add @Jacksonized. For Kotlin, add Jackson's Kotlin module, and for an"
+                            + " Lombok's @Builder, add @Jacksonized, and for Jackson 3 also lombok.jacksonized.jacksonVersion"
+                            + " += 3 in lombok.config. For Kotlin, add Jackson's Kotlin module, and for an"
                             + " abstract type, @JsonTypeInfo.");
         }
         this.bean = beans.getBean(beanName);

@@ -34,6 +34,7 @@ import org.springframework.util.ClassUtils;
 final class OutboxCheck implements SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxCheck.class);
     private static final String TEMPLATE = QueueTemplate.class.getName().replace('.', '/');
+    private static final String TEMPLATE_BEAN = "batonQueueTemplate";
     private static final String PUT = "putAfterCommit";
     private static final Set<String> TASK_METHODS =
             Set.of("schedule", "scheduleIfAbsent", "runNow", "cancel", "findTask", "listTasks", "countTasks");
@@ -48,10 +49,9 @@ final class OutboxCheck implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
-        QueueTemplate template = beans.getBeanProvider(QueueTemplate.class).getIfUnique();
-        // A mock has no values in its fields.
-        if (template != null
-                && template.isOutboxUndecided
+        // A mock has either displaced Baton's bean, or taken its name and has no values in its fields.
+        if (beans.containsBeanDefinition(TEMPLATE_BEAN)
+                && beans.getBean(TEMPLATE_BEAN, QueueTemplate.class).isOutboxUndecided
                 && environment.getProperty("baton.enabled", boolean.class, true)) {
             Set<String> seen = new HashSet<>();
             Annotated.beanTypes(beans).forEach((name, type) -> {

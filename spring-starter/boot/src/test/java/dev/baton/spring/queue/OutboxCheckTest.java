@@ -160,8 +160,12 @@ class OutboxCheckTest {
     /** Mock libraries create their instances in this way. */
     @Test
     void aMockedTemplateNeedsNoOutbox() {
-        assertStarts(jdbc.withBean(Direct.class)
-                .withBean(QueueTemplate.class, () -> new SpringObjenesis().newInstance(QueueTemplate.class)));
+        QueueTemplate mock = new SpringObjenesis().newInstance(QueueTemplate.class);
+        ApplicationContextRunner application = jdbc.withBean(Direct.class);
+        assertStarts(application.withBean(QueueTemplate.class, () -> mock));
+        // This is what @MockitoBean does.
+        assertStarts(application.withInitializer(context ->
+                context.addBeanFactoryPostProcessor(beans -> beans.registerSingleton("batonQueueTemplate", mock))));
     }
 
     @Test
