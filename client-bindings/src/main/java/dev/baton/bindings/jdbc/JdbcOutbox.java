@@ -242,7 +242,10 @@ public final class JdbcOutbox {
         }
     }
 
-    /** Announces a relay, so that the calls before its start are checked against its database too. */
+    /**
+     * Announces a relay, so that the calls before its start are checked against its database too. Waits up to five
+     * seconds to find that database, unless it is known.
+     */
     @InternalApi
     public void expectRelay() {
         locator.expectRelay();
@@ -257,8 +260,8 @@ public final class JdbcOutbox {
      * @param item the item as the queue's codec encodes it
      * @throws RequestTooLargeException unless the item is 8 KiB smaller than the client's {@code maxFrameBytes}
      * @throws IllegalStateException if the connection leads to another database than the relay's. To tell that from a
-     *     failover, the call waits up to five seconds for a second connection. Without one, it fails only if the data
-     *     source is known to be a router
+     *     failover, the call waits up to five seconds for a second connection. It fails without one too
+     * @throws IllegalArgumentException if the path ends with a space, which MySQL ignores when it compares paths
      */
     public void put(Connection connection, String queue, byte[] item) throws SQLException {
         put(connection, queue, item, Duration.ZERO, "");
@@ -356,6 +359,24 @@ public final class JdbcOutbox {
         return tasksWith(connection, queue, key).cancel(connection, queue, key);
     }
 
+    /** Like {@link #runNow}, but only if the task still has the given due time and payload. */
+    @InternalApi
+    public boolean runIfUnchanged(Connection connection, String queue, WaitingTask<byte[]> task) throws SQLException {
+        return tasksWith(connection, queue, task.key())
+                .runIfUnchanged(connection, unchanged(queue, task), clock.instant());
+    }
+
+    /** Like {@link #cancel}, but only if the task still has the given due time and payload. */
+    @InternalApi
+    public boolean cancelIfUnchanged(Connection connection, String queue, WaitingTask<byte[]> task)
+            throws SQLException {
+        return tasksWith(connection, queue, task.key()).cancelIfUnchanged(connection, unchanged(queue, task));
+    }
+
+    private static NewTask unchanged(String queue, WaitingTask<byte[]> task) {
+        return new NewTask(queue, task.key(), task.payload(), "", DueTime.of(task.dueAt()));
+    }
+
     /**
      * Returns the waiting task with a key, as the connection's transaction sees it. Locks nothing.
      *
@@ -399,6 +420,11 @@ public final class JdbcOutbox {
 
     private void checkItem(String queue, byte[] item) {
         checkPath(queue);
+        // Only new rows are refused, so that those of earlier releases can still be found, cancelled and relayed.
+        if (queue.endsWith(" ")) {
+            throw new IllegalArgumentException("the path '" + queue + "' ends with a space, which MySQL ignores when it"
+                    + " compares paths; remove it. Rows that are already stored under this path are still relayed");
+        }
         int frameBytes = RecipeContext.of(client).maxFrameBytes();
         int maxBytes = frameBytes - Math.min(FRAME_RESERVE_BYTES, frameBytes / 2);
         if (item.length > maxBytes) {
@@ -428,7 +454,6 @@ public final class JdbcOutbox {
      *     only later logs that instead, and moves no row until the cause is gone
      */
     public OutboxRelay startRelay() {
-        locator.expectRelay();
         locator.requireUsable();
         return new OutboxRelay(RelayDriver.start(
                 new RelaySettings(client, locator, pollInterval, clock, queueOptions, queueObserver)));

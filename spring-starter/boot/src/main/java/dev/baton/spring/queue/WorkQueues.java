@@ -11,7 +11,6 @@ import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
-import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
@@ -48,8 +47,9 @@ final class WorkQueues {
     @SuppressWarnings("ThreadLocalUsage") // one for each application, and set only during a put
     private final ThreadLocal<String> traceOfPut = new ThreadLocal<>();
 
+    final PayloadCodecs codecs;
+
     private final ListableBeanFactory beans;
-    private final PayloadCodecs codecs;
     private final Supplier<ObservationRegistry> observations;
     private final Map<String, WorkQueue<byte[]>> known = new ConcurrentHashMap<>();
     private final Set<String> listened = ConcurrentHashMap.newKeySet();
@@ -67,11 +67,17 @@ final class WorkQueues {
      * Returns the path for the name of a queue.
      *
      * @throws IllegalArgumentException if the name ends in a suffix that is reserved for the internal znodes of another
-     *     queue. This applies even if that queue does not exist yet, since any application may create it.
+     *     queue. This applies even if that queue does not exist yet, since any application may create it. Also if it
+     *     ends with a space. An absolute path is accepted in both cases, so that such a queue can be drained.
      */
     static String pathOf(String queue) {
         if (queue.startsWith("/")) {
             return queue;
+        }
+        if (queue.endsWith(" ")) {
+            throw new IllegalArgumentException("the name '" + queue + "' ends with a space, which MySQL ignores when it"
+                    + " compares names; remove it. If items or tasks are stored under this name, keep a listener for the"
+                    + " path '" + ROOT + queue + "' until they are done");
         }
         for (String suffix : RESERVED_SUFFIXES) {
             if (queue.endsWith(suffix)) {
@@ -85,7 +91,9 @@ final class WorkQueues {
 
     /** Returns the name for which {@link #pathOf} returns a path. */
     static String nameOf(String path) {
-        return path.startsWith(ROOT) && RESERVED_SUFFIXES.stream().noneMatch(path::endsWith)
+        return path.startsWith(ROOT)
+                        && !path.endsWith(" ")
+                        && RESERVED_SUFFIXES.stream().noneMatch(path::endsWith)
                 ? path.substring(ROOT.length())
                 : path;
     }
@@ -137,11 +145,6 @@ final class WorkQueues {
         listened.add(pathOf(queue));
         track(queue);
         return WorkQueue.on(client(), pathOf(queue), codec, options);
-    }
-
-    /** Returns the codec for a payload type, or throws an {@link IllegalStateException} that explains the fix. */
-    DataCodec<Object> codec(Type type) {
-        return codecs.of(type);
     }
 
     /** Returns the client, or throws an {@link IllegalStateException} that explains the fix. */
