@@ -19,5 +19,7 @@ module dev.baton.bindings {
     exports dev.baton.bindings.jdbc.internal.fence to
             dev.baton.spring;
     exports dev.baton.bindings.json;
+    exports dev.baton.bindings.json.internal to
+            dev.baton.spring;
     exports dev.baton.bindings.metrics;
 }

@@ -1,5 +1,7 @@
 package dev.baton.bindings.json;
 
+import dev.baton.bindings.json.internal.EmptyObjectCheck;
+import dev.baton.bindings.json.internal.Jackson3PayloadMapper;
 import dev.baton.client.DataCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,8 +12,6 @@ import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
-import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /**
@@ -20,19 +20,19 @@ import tools.jackson.databind.exc.UnrecognizedPropertyException;
  * properties but rejects a missing number. It writes an enum as its {@code toString()} rather than its name, and needs
  * no extra modules for {@code java.time} and {@code Optional}.
  *
- * <p>The codec always enables {@code FAIL_ON_EMPTY_BEANS}, so that an object without getters is refused rather than
- * stored as <code>{}</code>. Jackson exempts records, and classes that have an annotation.
+ * <p>The codec always enables {@code FAIL_ON_EMPTY_BEANS}. It also refuses any other object, at any depth, that has
+ * data in its fields if Jackson would write none of it.
  *
  * @param <T> the type of the value
  */
 public final class Jackson3Codec<T> implements DataCodec<T> {
-    private final ObjectWriter writer;
+    private final Jackson3PayloadMapper writer;
     private final ObjectReader reader;
     private final JavaType type;
 
     private Jackson3Codec(ObjectMapper mapper, JavaType type) {
         this.type = type;
-        writer = mapper.writerFor(type).with(SerializationFeature.FAIL_ON_EMPTY_BEANS);
+        writer = new Jackson3PayloadMapper(mapper, mapper.writerFor(type));
         reader = mapper.readerFor(type);
     }
 
@@ -56,11 +56,9 @@ public final class Jackson3Codec<T> implements DataCodec<T> {
     public byte[] encode(T value) {
         Objects.requireNonNull(value, "value");
         try {
-            return writer.writeValueAsBytes(value);
+            return writer.write(value);
         } catch (JacksonException e) {
-            // Jackson advises disabling the feature, which has no effect here.
-            String problem = String.valueOf(e.getOriginalMessage())
-                    .replaceFirst("to avoid exception, disable [^)]*", "add getters, or make it a record");
+            String problem = EmptyObjectCheck.withRemedy(e.getOriginalMessage());
             throw new IllegalArgumentException("cannot serialize the value as " + type + ": " + problem, e);
         }
     }

@@ -7,8 +7,10 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import dev.baton.bindings.json.internal.EmptyObjectCheck;
+import dev.baton.bindings.json.internal.Jackson2PayloadMapper;
+import dev.baton.bindings.json.internal.PayloadMapper;
 import dev.baton.client.DataCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,16 +22,18 @@ import java.util.Objects;
  * after creating the codec. The mapper's settings apply, except that anything but whitespace after the value is always
  * an error.
  *
+ * <p>An object at any depth that has data in its fields is refused if Jackson would write none of it.
+ *
  * @param <T> the type of the value
  */
 public final class JacksonCodec<T> implements DataCodec<T> {
-    private final ObjectWriter writer;
+    private final PayloadMapper writer;
     private final ObjectReader reader;
     private final JavaType type;
 
     private JacksonCodec(ObjectMapper mapper, JavaType type) {
         this.type = type;
-        writer = mapper.writerFor(type);
+        writer = new Jackson2PayloadMapper(mapper, mapper.writerFor(type));
         reader = mapper.readerFor(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     }
 
@@ -53,10 +57,11 @@ public final class JacksonCodec<T> implements DataCodec<T> {
     public byte[] encode(T value) {
         Objects.requireNonNull(value, "value");
         try {
-            return writer.writeValueAsBytes(value);
-        } catch (JsonProcessingException e) {
+            return writer.write(value);
+        } catch (IOException e) {
+            String problem = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
             throw new IllegalArgumentException(
-                    "cannot serialize the value as " + type + ": " + e.getOriginalMessage(), e);
+                    "cannot serialize the value as " + type + ": " + EmptyObjectCheck.withRemedy(problem), e);
         }
     }
 

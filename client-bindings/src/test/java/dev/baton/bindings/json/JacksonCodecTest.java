@@ -3,6 +3,7 @@ package dev.baton.bindings.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.baton.client.DataCodec;
@@ -100,6 +101,19 @@ class JacksonCodecTest {
         for (Object empty : List.of(new Ping(), Map.of())) {
             assertThat(codec.encode(new Envelope(empty))).asString().isEqualTo("{\"content\":{}}");
         }
+    }
+
+    /** Any annotation keeps Jackson itself from refusing a class without getters. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    static class Address {
+        final String street = "Mill Lane";
+    }
+
+    @Test
+    void aNestedObjectThatWouldLoseItsDataIsRefused() {
+        assertThatThrownBy(() -> codec(Envelope.class).encode(new Envelope(List.of(new Address()))))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("Address", "street", "add getters");
     }
 
     @Test

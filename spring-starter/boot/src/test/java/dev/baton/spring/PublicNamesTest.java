@@ -37,7 +37,7 @@ class PublicNamesTest {
 
     /** Packages that other modules cannot import, or that no user needs. */
     private static final Pattern INTERNAL = Pattern.compile(
-            ".*/dev/baton/(shaded|wire|client/(internal|session|mirror|transport|tls)|recipes/internal|server/\\w+)/.*");
+            ".*/dev/baton/(shaded|wire|client/(internal|session|mirror|transport|tls)|recipes/internal|bindings/\\w+/internal|server/\\w+)/.*");
 
     /** Names that Baton shares with another library, with the reason. */
     private static final Map<String, String> EXCEPTIONS =

@@ -50,8 +50,6 @@ class StarterArchitectureTest {
                     List.of("intercept", "transaction", "lock", "fence", "queue", "jdbc")),
             Map.entry("org.springframework.jdbc..", List.of("fence", "queue", "jdbc")),
             Map.entry("org.springframework.boot.jdbc..", List.of("fence")),
-            Map.entry("com.fasterxml.jackson.databind..", List.of("queue")),
-            Map.entry("tools.jackson..", List.of("queue")),
             Map.entry("io.r2dbc..", List.of("fence")),
             Map.entry("org.springframework.orm..", List.of("fence", "transaction")),
             Map.entry("jakarta.persistence..", List.of("fence", "transaction")),
@@ -84,6 +82,7 @@ class StarterArchitectureTest {
             "dev.baton.bindings.jdbc",
             "dev.baton.bindings.jdbc.internal.databases", // exported to the starter
             "dev.baton.bindings.jdbc.internal.fence", // exported to the starter
+            "dev.baton.bindings.json.internal", // exported to the starter
             "dev.baton.bindings.metrics",
             "dev.baton.client.event",
             "dev.baton.client.internal.recipe", // exported to the starter

@@ -17,7 +17,6 @@ final class BatonRuntimeHints implements RuntimeHintsRegistrar {
     private static final List<String> OPTIONAL_CLASSES = List.of(
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             "org.springframework.test.context.transaction.TestTransaction",
-            "org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource",
             "jakarta.persistence.EntityManager",
             "reactor.core.publisher.Flux",
             "kotlinx.coroutines.reactor.MonoKt");
@@ -54,15 +53,12 @@ final class BatonRuntimeHints implements RuntimeHintsRegistrar {
         hints.reflection()
                 .registerTypeIfPresent(loader, "org.postgresql.jdbc.PgConnection", MemberCategory.INVOKE_PUBLIC_METHODS)
                 .registerTypeIfPresent(loader, "org.postgresql.jdbc.PgStatement", MemberCategory.INVOKE_PUBLIC_METHODS);
-        // Queues call the JSON mapper by reflection.
+        // Queues look up the JSON mapper by the name of its type.
         List.of(
                         "tools.jackson.databind.json.JsonMapper",
                         "tools.jackson.databind.ObjectMapper",
-                        "tools.jackson.databind.ObjectWriter",
-                        "tools.jackson.databind.SerializationFeature",
                         "com.fasterxml.jackson.databind.ObjectMapper")
-                .forEach(name ->
-                        hints.reflection().registerTypeIfPresent(loader, name, MemberCategory.INVOKE_PUBLIC_METHODS));
+                .forEach(name -> hints.reflection().registerTypeIfPresent(loader, name));
         // Key expressions of @ClusterLock read these properties through #root.
         hints.reflection()
                 .registerTypeIfPresent(

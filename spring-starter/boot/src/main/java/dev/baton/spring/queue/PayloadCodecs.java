@@ -1,7 +1,10 @@
 package dev.baton.spring.queue;
 
+import dev.baton.bindings.json.internal.EmptyObjectCheck;
+import dev.baton.bindings.json.internal.Jackson2PayloadMapper;
+import dev.baton.bindings.json.internal.Jackson3PayloadMapper;
+import dev.baton.bindings.json.internal.PayloadMapper;
 import dev.baton.client.DataCodec;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.ResolvableType;
@@ -26,29 +30,7 @@ final class PayloadCodecs {
     private final ListableBeanFactory beans;
 
     /** Null until a payload needs it. */
-    private volatile @Nullable Json json;
-
-    private record Json(PayloadMapper mapper, EmptyObjectCheck check) {
-        byte[] write(Object payload) {
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
-            try {
-                mapper.write(payload, out, check);
-            } catch (IOException | RuntimeException e) {
-                throw rejection(e);
-            }
-            return out.toByteArray();
-        }
-
-        Object read(byte[] item, Type type) {
-            Object payload;
-            try {
-                payload = mapper.read(item, type);
-            } catch (IOException | RuntimeException e) {
-                throw rejection(e);
-            }
-            return Objects.requireNonNull(payload, "the payload is null");
-        }
-    }
+    private volatile @Nullable PayloadMapper json;
 
     PayloadCodecs(ListableBeanFactory beans) {
         this.beans = beans;
@@ -71,8 +53,10 @@ final class PayloadCodecs {
         if (type == String.class) {
             return (DataCodec<Object>) (DataCodec<?>) DataCodec.utf8();
         }
-        Json found = json(type);
-        return DataCodec.of(found::write, bytes -> found.read(bytes, type));
+        PayloadMapper mapper = json(type);
+        return DataCodec.of(
+                payload -> call(() -> mapper.write(payload)),
+                item -> Objects.requireNonNull(call(() -> mapper.read(item, type)), "the payload is null"));
     }
 
     /**
@@ -93,7 +77,7 @@ final class PayloadCodecs {
                         || raw == Optional.class)) {
             requireCreatable(type.getGeneric(Map.class.isAssignableFrom(raw) ? 1 : 0));
         } else {
-            PayloadMapper mapper = json(raw).mapper();
+            PayloadMapper mapper = json(raw);
             try {
                 // Asking first keeps the application's constructors and deserializers from seeing an item that nobody
                 // has sent. The attempt then gives the mapper's problem handlers their chance, and has the reason.
@@ -109,11 +93,10 @@ final class PayloadCodecs {
         }
     }
 
-    private Json json(Type type) {
-        Json found = json;
+    private PayloadMapper json(Type type) {
+        PayloadMapper found = json;
         if (found == null) {
-            PayloadMapper mapper = findMapper(type);
-            found = new Json(mapper, new EmptyObjectCheck(mapper));
+            found = findMapper(type);
             json = found;
         }
         return found;
@@ -137,10 +120,12 @@ final class PayloadCodecs {
                 + " mapper as @Primary, or use String or byte[].");
     }
 
-    private static IllegalArgumentException rejection(Exception cause) {
-        // Jackson advises disabling FAIL_ON_EMPTY_BEANS, which would lose the payload's fields.
-        String problem = String.valueOf(cause.getMessage())
-                .replaceFirst("to avoid exception, disable [^)]*", EmptyObjectCheck.REMEDY);
-        return new IllegalArgumentException("the JSON mapper rejected the payload: " + problem, cause);
+    private static <T extends @Nullable Object> T call(Callable<T> mapping) {
+        try {
+            return mapping.call();
+        } catch (Exception e) {
+            throw new IllegalArgumentException(
+                    "the JSON mapper rejected the payload: " + EmptyObjectCheck.withRemedy(e.getMessage()), e);
+        }
     }
 }

@@ -1,11 +1,10 @@
-package dev.baton.spring.queue;
+package dev.baton.bindings.json.internal;
 
-import java.io.OutputStream;
+import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ClassUtils;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.util.JsonGeneratorDelegate;
 import tools.jackson.databind.BeanDescription;
@@ -18,19 +17,25 @@ import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.ser.bean.BeanSerializerBase;
 import tools.jackson.databind.ser.std.ToEmptyObjectSerializer;
 
-/**
- * Jackson 3.
- *
- * @param writer refuses an object without properties, as Jackson 2 does by default
- */
-record Jackson3PayloadMapper(ObjectMapper mapper, ObjectWriter writer) implements PayloadMapper {
-    static PayloadMapper of(Object bean) {
+/** Jackson 3. It is made to refuse an object without properties, as Jackson 2 does by default. */
+public final class Jackson3PayloadMapper implements PayloadMapper {
+    private final ObjectMapper mapper;
+    private final ObjectWriter writer;
+    private final EmptyObjectCheck check = new EmptyObjectCheck(this);
+
+    public Jackson3PayloadMapper(ObjectMapper mapper, ObjectWriter writer) {
+        this.mapper = mapper;
+        this.writer = writer.with(SerializationFeature.FAIL_ON_EMPTY_BEANS);
+    }
+
+    public static PayloadMapper of(Object bean) {
         ObjectMapper mapper = (ObjectMapper) bean;
-        return new Jackson3PayloadMapper(mapper, mapper.writer(SerializationFeature.FAIL_ON_EMPTY_BEANS));
+        return new Jackson3PayloadMapper(mapper, mapper.writer());
     }
 
     @Override
-    public void write(Object payload, OutputStream out, EmptyObjectCheck check) {
+    public byte[] write(Object payload) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
         JsonGenerator target = writer.createGenerator(out);
         try (JsonGenerator generator = new JsonGeneratorDelegate(target, /* delegateCopyMethods= */ false) {
             @Override
@@ -41,6 +46,7 @@ record Jackson3PayloadMapper(ObjectMapper mapper, ObjectWriter writer) implement
         }) {
             writer.writeValue(generator, payload);
         }
+        return out.toByteArray();
     }
 
     @Override
@@ -59,8 +65,7 @@ record Jackson3PayloadMapper(ObjectMapper mapper, ObjectWriter writer) implement
         Set<String> names = new HashSet<>();
         for (BeanPropertyDefinition property : bean.findProperties()) {
             if (property.couldSerialize()) {
-                if (property.couldDeserialize()
-                        || !ClassUtils.isAssignable(Boolean.class, property.getRawPrimaryType())) {
+                if (property.couldDeserialize() || !EmptyObjectCheck.isBoolean(property.getRawPrimaryType())) {
                     return null;
                 }
                 names.add(property.getName());

@@ -1,15 +1,14 @@
-package dev.baton.spring.queue;
+package dev.baton.bindings.json.internal;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.lang.reflect.Type;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The application's JSON mapper. Jackson 2 and 3 have separate packages, and neither has to be on the class path. */
-interface PayloadMapper {
-    /** Writes a payload, and passes each of its objects to the check just before the closing brace. */
-    void write(Object payload, OutputStream out, EmptyObjectCheck check) throws IOException;
+public interface PayloadMapper {
+    /** Writes a payload, and passes each of its objects to an {@link EmptyObjectCheck} just before the closing brace. */
+    byte[] write(Object payload) throws IOException;
 
     @Nullable
     Object read(byte[] item, Type type) throws IOException;

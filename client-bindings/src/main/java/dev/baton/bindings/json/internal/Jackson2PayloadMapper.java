@@ -1,32 +1,43 @@
-package dev.baton.spring.queue;
+package dev.baton.bindings.json.internal;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.ser.std.ToEmptyObjectSerializer;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ClassUtils;
 
 /** Jackson 2. It refuses an object without properties unless the application has decided otherwise. */
-record Jackson2PayloadMapper(ObjectMapper mapper) implements PayloadMapper {
-    static PayloadMapper of(Object mapper) {
-        return new Jackson2PayloadMapper((ObjectMapper) mapper);
+public final class Jackson2PayloadMapper implements PayloadMapper {
+    private final ObjectMapper mapper;
+    private final ObjectWriter writer;
+    private final EmptyObjectCheck check = new EmptyObjectCheck(this);
+
+    public Jackson2PayloadMapper(ObjectMapper mapper, ObjectWriter writer) {
+        this.mapper = mapper;
+        this.writer = writer;
+    }
+
+    public static PayloadMapper of(Object bean) {
+        ObjectMapper mapper = (ObjectMapper) bean;
+        return new Jackson2PayloadMapper(mapper, mapper.writer());
     }
 
     @Override
-    public void write(Object payload, OutputStream out, EmptyObjectCheck check) throws IOException {
-        JsonGenerator target = mapper.createGenerator(out);
+    public byte[] write(Object payload) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        JsonGenerator target = writer.createGenerator(out);
         try (JsonGenerator generator = new JsonGeneratorDelegate(target, /* delegateCopyMethods= */ false) {
             @Override
             public void writeEndObject() throws IOException {
@@ -34,8 +45,9 @@ record Jackson2PayloadMapper(ObjectMapper mapper) implements PayloadMapper {
                 super.writeEndObject();
             }
         }) {
-            mapper.writeValue(generator, payload);
+            writer.writeValue(generator, payload);
         }
+        return out.toByteArray();
     }
 
     @Override
@@ -53,8 +65,7 @@ record Jackson2PayloadMapper(ObjectMapper mapper) implements PayloadMapper {
         Set<String> names = new HashSet<>();
         for (BeanPropertyDefinition property : bean.findProperties()) {
             if (property.couldSerialize()) {
-                if (property.couldDeserialize()
-                        || !ClassUtils.isAssignable(Boolean.class, property.getRawPrimaryType())) {
+                if (property.couldDeserialize() || !EmptyObjectCheck.isBoolean(property.getRawPrimaryType())) {
                     return null;
                 }
                 names.add(property.getName());
