@@ -1,6 +1,5 @@
 package dev.baton.spring.intercept;
 
-import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.intercept.CallTracer.Miss;
 import dev.baton.spring.intercept.MethodBody.Call;
 import java.lang.annotation.Annotation;
@@ -22,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.BridgeMethodResolver;
 import org.springframework.core.NativeDetector;
+import org.springframework.util.ClassUtils;
 
 /**
  * Refuses a bean that calls one of its own annotated methods, which bypasses the proxy, unless the caller is shown to
@@ -81,7 +81,7 @@ final class SelfInvocations {
         // A method can read a field before the one that stores the bean in it has been followed.
         for (int known = -1; known < code.beanFields().size(); ) {
             known = code.beanFields().size();
-            CallTracer tracer = new CallTracer(code, relevance, annotation == ClusterLock.class, this::examine);
+            CallTracer tracer = new CallTracer(code, relevance, isLock(), this::examine);
             // A private method runs under the locks of its callers. If it has none, it may be a callback.
             entries.stream()
                     .filter(method -> !method.is(AccessFlag.PRIVATE)
@@ -96,6 +96,11 @@ final class SelfInvocations {
                     "a call from the same object bypasses the annotation: " + String.join("; ", refused.keySet()),
                     remedy());
         }
+    }
+
+    /** Returns false for elections and jobs, which have neither keys nor a counterpart in code. */
+    private boolean isLock() {
+        return ClassUtils.hasMethod(annotation, "keys");
     }
 
     private static String signatureOf(Method method) {
@@ -188,7 +193,7 @@ final class SelfInvocations {
     private String remedy() {
         return "If the caller already holds that lock until the work has ended, let both call a private method without"
                 + " the annotation. Otherwise, "
-                + (annotation == ClusterLock.class
+                + (isLock()
                         ? "add the key to the caller's keys if the name is the same, or "
                         : "")
                 + "inject the bean into itself with @Lazy, and call that reference outside a transaction."
