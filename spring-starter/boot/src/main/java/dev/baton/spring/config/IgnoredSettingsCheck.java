@@ -80,9 +80,10 @@ final class IgnoredSettingsCheck implements ApplicationContextInitializer<Config
                 || !environment.getProperty("baton.enabled", Boolean.class, true)) {
             return;
         }
-        for (String feature : List.of(DISCOVERY, "baton.fence", "baton.outbox")) {
+        for (String feature : List.of(DISCOVERY, "baton.outbox")) {
             warnOfMissingSwitch(environment, feature, feature);
         }
+        warnOfUnusedFenceTable(environment);
         ClassLoader loader = context.getClassLoader();
         if (environment.getProperty(DISCOVERY + ".enabled", Boolean.class, false)
                 && !ClassUtils.isPresent("org.springframework.cloud.client.discovery.DiscoveryClient", loader)) {
@@ -97,11 +98,24 @@ final class IgnoredSettingsCheck implements ApplicationContextInitializer<Config
     /** Warns if there are properties below a prefix, although their feature is neither switched on nor off. */
     private static void warnOfMissingSwitch(ConfigurableEnvironment environment, String prefix, String feature) {
         if (hasProperties(environment, prefix) && !environment.containsProperty(feature + ".enabled")) {
+            // Do not advise false, with which putAfterCommit is no longer refused and can lose items.
             LOG.warn(
-                    "{}.* is configured, but the feature is off by default. Set {}.enabled=true, or set it to false to"
-                            + " silence this warning",
+                    "{}.* is configured, but the feature is off by default. Set {}.enabled=true, or remove those settings",
                     prefix,
                     feature);
+        }
+    }
+
+    /** The fence is on by default, but only {@code baton.fence.enabled=true} chooses the one with a table. */
+    private static void warnOfUnusedFenceTable(ConfigurableEnvironment environment) {
+        for (String name : List.of("initialize-schema", "table-name", "retention")) {
+            if (environment.containsProperty("baton.fence." + name)
+                    && !environment.containsProperty("baton.fence.enabled")) {
+                LOG.warn(
+                        "baton.fence.{} has no effect, because the default fence needs no table. Remove it, or set"
+                                + " baton.fence.enabled=true to use the fence table",
+                        name);
+            }
         }
     }
 

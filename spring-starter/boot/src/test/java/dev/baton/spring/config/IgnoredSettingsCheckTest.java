@@ -34,13 +34,43 @@ class IgnoredSettingsCheckTest {
         "BATON_DISCOVERY_ZONE=a, discovery",
         "spring.cloud.zookeeper.discovery.root=/services, discovery",
         "spring.cloud.zookeeper.discovery.enabled=true, discovery",
-        "baton.fence.initialize-schema=always, fence",
         "baton.outbox.initialize-schema=always, outbox"
     })
     void warnsOfAForgottenSwitch(String property, String feature, CapturedOutput log) {
         check(property);
 
         assertThat(log).contains("Set baton." + feature + ".enabled=true");
+    }
+
+    /** With false, putAfterCommit would no longer be refused, and could lose items. */
+    @Test
+    void doesNotAdviseToSwitchTheOutboxOff(CapturedOutput log) {
+        check("baton.outbox.poll-interval=5s");
+
+        assertThat(log).contains("baton.outbox.enabled=true").doesNotContain("false");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "baton.fence.timeout=30s",
+                "baton.fence.end-sessions=false",
+                "baton.fence.transaction-managers=orders",
+                "baton.fence.table-name=fence baton.fence.enabled=true",
+                "baton.fence.table-name=fence baton.fence.enabled=false"
+            })
+    void acceptsTheSettingsOfTheChosenFence(String properties, CapturedOutput log) {
+        check(properties);
+
+        assertThat(log).doesNotContain("baton.fence");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"initialize-schema, always", "table-name, fence", "retention, 2h"})
+    void warnsThatTheDefaultFenceHasNoTable(String name, String value, CapturedOutput log) {
+        check("baton.fence." + name + "=" + value);
+
+        assertThat(log).contains("baton.fence." + name + " has no effect").doesNotContain("is off", "false");
     }
 
     @ParameterizedTest
