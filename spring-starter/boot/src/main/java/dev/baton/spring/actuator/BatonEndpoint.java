@@ -128,6 +128,16 @@ public final class BatonEndpoint {
     }
 
     /**
+     * Does the same as {@link #operate} for {@code POST /actuator/baton/jobs}, with the name and the action in the body.
+     * Web servers and Spring Security refuse some names in a URL, such as those with a backslash or a semicolon. And
+     * unlike the other operation, this one requires JSON, so a form on another site cannot call it.
+     */
+    @WriteOperation
+    public Object operateOnJob(@Selector String kind, String name, String action) {
+        return operate(kind, name, action);
+    }
+
+    /**
      * Returns the number of waiting tasks in each queue, for {@code GET /actuator/baton/tasks}.
      *
      * @param kind {@code tasks}

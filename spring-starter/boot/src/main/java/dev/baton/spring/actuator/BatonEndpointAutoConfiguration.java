@@ -9,11 +9,15 @@ import dev.baton.spring.recipes.RecipeSource;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.endpoint.OperationFilter;
+import org.springframework.boot.actuate.endpoint.jmx.JmxOperation;
+import org.springframework.boot.actuate.endpoint.web.WebOperation;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
 /**
  * Creates the {@code /actuator/baton} endpoint if it is exposed through
@@ -24,7 +28,22 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnBean(BatonClient.class)
 @ConditionalOnAvailableEndpoint(BatonEndpoint.class)
 public final class BatonEndpointAutoConfiguration {
-    BatonEndpointAutoConfiguration() {}
+    private final BatonEndpointAccess access;
+
+    BatonEndpointAutoConfiguration(Environment environment) {
+        access = new BatonEndpointAccess(environment);
+        access.warnOfOlderProperties();
+    }
+
+    @Bean
+    OperationFilter<WebOperation> batonWebOperationFilter() {
+        return access.filter();
+    }
+
+    @Bean
+    OperationFilter<JmxOperation> batonJmxOperationFilter() {
+        return access.filter();
+    }
 
     @Bean
     @ConditionalOnMissingBean

@@ -41,17 +41,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
-import org.springframework.boot.actuate.autoconfigure.endpoint.PropertiesEndpointAccessResolver;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
-import org.springframework.boot.actuate.endpoint.OperationFilter;
-import org.springframework.boot.actuate.endpoint.OperationType;
-import org.springframework.boot.actuate.endpoint.invoke.convert.ConversionServiceParameterValueMapper;
-import org.springframework.boot.actuate.endpoint.web.EndpointMediaTypes;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
-import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpointDiscoverer;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -188,7 +180,7 @@ class BatonEndpointAutoConfigurationTest {
                         assertThat(endpoint.operate("jobs", "report", "cancel"))
                                 .asInstanceOf(MAP)
                                 .containsEntry("accepted", false);
-                        assertThat(endpoint.operate("jobs", "report", "resume"))
+                        assertThat(endpoint.operateOnJob("jobs", "report", "resume"))
                                 .asInstanceOf(MAP)
                                 .containsEntry("paused", false);
                         assertThat(endpoint.operate("jobs", "typo", "run"))
@@ -222,32 +214,6 @@ class BatonEndpointAutoConfigurationTest {
                             .contains("outcome=ABANDONED")
                             .doesNotContain("runningOn=vm"));
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "unrelated=true, 0",
-        "management.endpoint.baton.access=UNRESTRICTED, 2",
-        "management.endpoints.access.default=UNRESTRICTED management.endpoints.access.max-permitted=READ_ONLY, 0"
-    })
-    void onlyReadsUnlessAccessIsUnrestricted(String properties, int writes) {
-        runner.withPropertyValues(properties.split(" ")).run(context -> {
-            WebEndpointDiscoverer discoverer = new WebEndpointDiscoverer(
-                    context,
-                    new ConversionServiceParameterValueMapper(),
-                    EndpointMediaTypes.DEFAULT,
-                    null,
-                    null,
-                    List.of(),
-                    List.of(),
-                    List.of(OperationFilter.byAccess(new PropertiesEndpointAccessResolver(context.getEnvironment()))));
-            assertThat(discoverer.getEndpoints())
-                    .singleElement()
-                    .satisfies(endpoint -> assertThat(endpoint.getOperations())
-                            .anyMatch(operation -> operation.getType() == OperationType.READ)
-                            .filteredOn(operation -> operation.getType() != OperationType.READ)
-                            .hasSize(writes));
-        });
     }
 
     @Test

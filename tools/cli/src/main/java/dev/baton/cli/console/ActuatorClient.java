@@ -123,7 +123,10 @@ final class ActuatorClient {
                                 ? "Set BATON_ACTUATOR_AUTH to basic:USER:PASSWORD or bearer:TOKEN"
                                 : "Check the credentials in BATON_ACTUATOR_AUTH and their permissions")
                         + ", and restart the console."
-                        + (isPost ? " Spring Security must also exempt the endpoint from CSRF protection." : "");
+                        + (isPost
+                                ? " Spring Security must also exempt "
+                                        + URI.create(url).getPath() + "/tasks/* from CSRF protection."
+                                : "");
             case 404, 405 ->
                 isPost
                         ? "The endpoint is read-only. Protect it, and set management.endpoint.baton.access=unrestricted in the application."

@@ -112,7 +112,7 @@ class ActuatorClientTest {
     @ParameterizedTest
     @CsvSource({
         "401, '', Check the credentials, Check the credentials",
-        "403, '', their permissions, CSRF",
+        "403, '', their permissions, exempt /actuator/baton/tasks/* from CSRF",
         "404, '', exposure.include, access=unrestricted",
         "405, '', exposure.include, access=unrestricted",
         "400, '{\"error\":\"no outbox\"}', no outbox, no outbox",
