@@ -58,7 +58,9 @@ final class JobAttempt {
         this.path = log.path;
         this.spec = spec;
         this.run = run;
-        this.thread = new Thread(() -> work(lock, task), "baton-job-" + spec.name());
+        String name = "baton-job-" + spec.name();
+        Runnable work = () -> work(lock, task);
+        this.thread = spec.virtualThreads() ? context.newVirtualThread(name, work) : context.newThread(name, work);
     }
 
     void start() {
@@ -66,7 +68,6 @@ final class JobAttempt {
         if (timeout != null) {
             context.onTimeout(ended, timeout, () -> abort("the run timed out after " + Durations.format(timeout)));
         }
-        thread.setDaemon(true);
         if (!isStarted(thread)) {
             finish("no thread could be started");
         }

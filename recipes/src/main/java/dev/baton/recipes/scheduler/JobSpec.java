@@ -43,6 +43,7 @@ public final class JobSpec {
         private RetryBackoff backoff = RetryBackoff.DEFAULT;
         private @Nullable Duration timeout;
         private Duration gracePeriod = Duration.ofSeconds(10);
+        private boolean virtualThreads;
     }
 
     private JobSpec(String name, Schedule schedule, Options options) {
@@ -63,6 +64,7 @@ public final class JobSpec {
         copy.backoff = options.backoff;
         copy.timeout = options.timeout;
         copy.gracePeriod = options.gracePeriod;
+        copy.virtualThreads = options.virtualThreads;
         change.accept(copy);
         return new JobSpec(name, schedule, copy);
     }
@@ -197,6 +199,15 @@ public final class JobSpec {
         return with(copy -> copy.gracePeriod = newGracePeriod);
     }
 
+    /**
+     * Sets whether each attempt runs on a virtual thread. The default is false. Timeouts, interrupts and
+     * {@linkplain JobContext#onCancel cancellation actions} still come from platform threads. If a virtual thread is
+     * interrupted during socket I/O, the JDK closes that socket, so a commit may succeed although the attempt fails.
+     */
+    public JobSpec withVirtualThreads(boolean enabled) {
+        return with(copy -> copy.virtualThreads = enabled);
+    }
+
     String name() {
         return name;
     }
@@ -244,6 +255,10 @@ public final class JobSpec {
 
     Duration gracePeriod() {
         return options.gracePeriod;
+    }
+
+    boolean virtualThreads() {
+        return options.virtualThreads;
     }
 
     @Override
