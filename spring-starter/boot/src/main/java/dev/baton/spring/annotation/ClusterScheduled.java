@@ -32,8 +32,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  *   <li><b>Threads:</b> each run has its own thread, which the scheduler interrupts after that timeout or
  *       {@link #timeout()}, or when the job's lock may be lost. It then also cancels a future, a publisher or a
  *       coroutine. Publishers and coroutines start on Reactor's {@code boundedElastic} scheduler. Like
- *       {@code @Scheduled}, a job keeps the JVM alive until the context is closed. Unlike it, a job does not apply the
- *       application's {@code TaskDecorator}.
+ *       {@code @Scheduled}, a job keeps the JVM alive until the context is closed. The thread is virtual if
+ *       {@code spring.threads.virtual.enabled} is true.
+ *   <li><b>Context:</b> each attempt runs inside the {@code TaskDecorator} that Spring Boot gives {@code @Scheduled}
+ *       methods. It fails if the decorator throws, or does not run its task on the calling thread.
  *   <li><b>Errors:</b> the scheduler logs an exception and adds it to the history of the job. A run that fails and
  *       will not be retried is logged at ERROR, unless an operator has cancelled it.
  *   <li><b>Fencing token:</b> available from {@link CurrentLease#fencingToken()}. It increases with each attempt.
@@ -55,8 +57,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p><b>A direct call</b> through the bean works like {@link ClusterLock} with the job's lock. It runs on the calling
  * instance, even if the job is paused, and the caller gets its result or exception. If a run is still in progress after
- * the {@linkplain ClusterLock#timeout default wait}, the call throws a {@link LockNotAcquiredException}. A direct call has no timeout, is not
- * retried, and does not appear in the history of the job.
+ * the {@linkplain ClusterLock#timeout default wait}, the call throws a {@link LockNotAcquiredException}. A direct call
+ * has no timeout, is neither decorated nor retried, and does not appear in the history of the job.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

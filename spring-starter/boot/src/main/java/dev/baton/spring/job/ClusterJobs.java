@@ -22,6 +22,7 @@ import dev.baton.spring.intercept.Stages;
 import dev.baton.spring.internal.AttributeCheck;
 import dev.baton.spring.internal.ConfigChangeListener;
 import dev.baton.spring.internal.ScopedPath;
+import dev.baton.spring.internal.VirtualThreadSwitch;
 import dev.baton.spring.recipes.RecipeListener;
 import dev.baton.spring.recipes.RecipeSource;
 import io.micrometer.observation.Observation;
@@ -87,6 +88,8 @@ final class ClusterJobs
     private final String instance;
     private final boolean enabled;
     private final @Nullable Integer concurrency;
+    private final boolean virtualThreads;
+    private final Supplier<JobDecorator> decorator;
     private final Supplier<ObservationRegistry> observations;
     private final Map<String, Job> found = new ConcurrentHashMap<>();
 
@@ -150,6 +153,8 @@ final class ClusterJobs
                     "must be at least 1",
                     "Remove the property for no limit, or set baton.jobs.enabled=false to run no jobs on this instance.");
         }
+        this.virtualThreads = VirtualThreadSwitch.isOn(environment);
+        this.decorator = SingletonSupplier.of(() -> JobDecorator.of(beans, virtualThreads))::obtain;
         ObjectProvider<ObservationRegistry> registry = beans.getBeanProvider(ObservationRegistry.class);
         this.observations = () -> registry.getIfUnique(() -> ObservationRegistry.NOOP);
     }
@@ -275,9 +280,9 @@ final class ClusterJobs
         }
     }
 
-    private static Optional<JobSpec> specOf(JobSpecReader reader, String name, Method method) {
+    private Optional<JobSpec> specOf(JobSpecReader reader, String name, Method method) {
         try {
-            return reader.spec(name);
+            return reader.spec(name).map(spec -> spec.withVirtualThreads(virtualThreads));
         } catch (IllegalArgumentException e) {
             throw JobCheck.refusal(method, String.valueOf(e.getMessage()), "Correct the annotation.");
         }
@@ -403,6 +408,7 @@ final class ClusterJobs
             return;
         }
         String path = root.get();
+        var unused = decorator.get(); // this may create beans too, which the thread of a run must not wait for
         JobInspector inspector = JobInspector.on(client);
         List<ScheduledJob> disabled = new ArrayList<>();
         synchronized (this) {
@@ -463,36 +469,38 @@ final class ClusterJobs
 
         @Override
         public void handleInTrace(Object work, Consumer<Throwable> onFailure) throws Exception {
-            observe(job, (JobContext) work, onFailure);
+            JobContext run = (JobContext) work;
+            runs.put(run, job.name());
+            try {
+                // The decorator runs under the lease, so that its own writes are fenced too.
+                LeaseScope.call(run, null, () -> {
+                    decorator.get().run(job.name(), () -> observe(job, run, onFailure));
+                    return null;
+                });
+            } catch (Exception | Error e) {
+                throw e;
+            } catch (Throwable e) {
+                throw new UndeclaredThrowableException(e, e.toString());
+            } finally {
+                runs.remove(run);
+                starting.remove(run);
+            }
         }
     }
 
-    private void observe(Job job, JobContext run, Consumer<Throwable> onFailure) throws Exception {
+    private void observe(Job job, JobContext run, Consumer<Throwable> onFailure) throws Throwable {
         Observation observation = Observation.createNotStarted("baton.job.run", observations.get())
                 .contextualName("run job " + job.name())
                 .lowCardinalityKeyValue("name", job.name()); // Prometheus reserves the label "job"
-        runs.put(run, job.name());
         starting.add(run);
-        try {
-            LeaseScope.call(run, null, () -> {
-                observation.observeChecked(() -> {
-                    try {
-                        invoke(job, run, observation);
-                    } catch (Throwable e) {
-                        onFailure.accept(e);
-                        throw e;
-                    }
-                });
-                return null;
-            });
-        } catch (Exception | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new UndeclaredThrowableException(e, e.toString());
-        } finally {
-            runs.remove(run);
-            starting.remove(run);
-        }
+        observation.observeChecked(() -> {
+            try {
+                invoke(job, run, observation);
+            } catch (Throwable e) {
+                onFailure.accept(e);
+                throw e;
+            }
+        });
     }
 
     /** Blocks until the job's work is complete, even if it is asynchronous, so that an interrupt can cancel it. */
@@ -514,6 +522,7 @@ final class ClusterJobs
         // Like @Scheduled, ignore any other result.
         ReactiveAdapter adapter = result == null ? null : ResultCheck.adapterOf(result.getClass());
         if (result instanceof CompletionStage<?> stage) {
+            run.onCancel(() -> Stages.cancel(stage)); // a virtual thread may not get to handle its interrupt in time
             Stages.await(stage);
         } else if (result != null && adapter != null) {
             ReactiveCalls.await(adapter, result, observation);
