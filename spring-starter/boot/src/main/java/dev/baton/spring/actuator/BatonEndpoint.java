@@ -168,8 +168,10 @@ public final class BatonEndpoint {
             @org.springframework.lang.Nullable String after,
             @org.springframework.lang.Nullable Integer limit,
             @org.springframework.lang.Nullable String payload,
-            @org.springframework.lang.Nullable String dueAt) {
-        var request = new QueueOperations.Request(queue, key, prefix, from, until, after, limit, payload, dueAt);
+            @org.springframework.lang.Nullable String dueAt,
+            @org.springframework.lang.Nullable String version) {
+        var request =
+                new QueueOperations.Request(queue, key, prefix, from, until, after, limit, payload, dueAt, version);
         return withQueues(operations -> switch (kind) {
             case "tasks" -> operations.onTasks(action, request);
             case "queues" -> operations.onQueue(action, request);

@@ -36,19 +36,6 @@ record QueueOperations(QueueTemplate queues, List<String> consumed) {
             @Nullable String payload,
             @Nullable String dueAt,
             @Nullable String version) {
-        Request(
-                @Nullable String queue,
-                @Nullable String key,
-                @Nullable String prefix,
-                @Nullable String from,
-                @Nullable String until,
-                @Nullable String after,
-                @Nullable Integer limit,
-                @Nullable String payload,
-                @Nullable String dueAt) {
-            this(queue, key, prefix, from, until, after, limit, payload, dueAt, null);
-        }
-
         /** Refuses the fields that an action would ignore, such as a key that is meant to narrow it. */
         void allowOnly(String... fields) {
             List<String> names =

@@ -31,7 +31,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       within {@code spring.lifecycle.timeout-per-shutdown-phase}.
  *   <li><b>Threads:</b> each run has its own thread, which the scheduler interrupts after that timeout or
  *       {@link #timeout()}, or when the job's lock may be lost. It then also cancels a future, a publisher or a
- *       coroutine. Publishers and coroutines start on Reactor's {@code boundedElastic} scheduler. Like
+ *       coroutine. Publishers and coroutines start on the run's thread. Like
  *       {@code @Scheduled}, a job keeps the JVM alive until the context is closed. The thread is virtual if
  *       {@code spring.threads.virtual.enabled} is true.
  *   <li><b>Context:</b> each attempt runs inside the {@code TaskDecorator} that Spring Boot gives {@code @Scheduled}

@@ -1,5 +1,6 @@
 package dev.baton.spring.annotation;
 
+import dev.baton.data.InternalApi;
 import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +23,17 @@ public final class LockNotAcquiredException extends RuntimeException {
      * @param cause null if the call did not wait and another caller held the lock
      */
     public LockNotAcquiredException(String method, String path, boolean busy, @Nullable Throwable cause) {
+        this(method, path, busy, cause, "");
+    }
+
+    /** Creates the exception with a further sentence, unless that is empty. */
+    @InternalApi
+    public LockNotAcquiredException(
+            String method, String path, boolean busy, @Nullable Throwable cause, String advice) {
         super(
                 method + " did not run because it could not acquire the lock " + path + ": "
-                        + (cause == null ? "another caller holds it" : cause.getMessage()),
+                        + (cause == null ? "another caller holds it" : cause.getMessage())
+                        + (advice.isEmpty() ? "" : ". " + advice),
                 cause);
         this.busy = busy;
     }

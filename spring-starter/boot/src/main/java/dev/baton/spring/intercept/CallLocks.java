@@ -1,7 +1,5 @@
 package dev.baton.spring.intercept;
 
-import dev.baton.recipes.lock.LockOptions;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,11 +8,10 @@ public interface CallLocks {
     String BEAN_NAME = "batonCallLocks";
 
     /**
-     * Invokes a method while holding the locks at the given paths.
+     * Invokes a method while holding the locks at the given paths, with the default timeout and layout.
      *
-     * @param timeout how long to wait for all locks together; null for the default
+     * @param adviceIfBusy a sentence for the exception, if another caller keeps a lock for too long
      */
     @Nullable
-    Object invoke(GuardedCall call, List<String> paths, @Nullable Duration timeout, LockOptions.Layout layout)
-            throws Throwable;
+    Object invoke(GuardedCall call, List<String> paths, String adviceIfBusy) throws Throwable;
 }

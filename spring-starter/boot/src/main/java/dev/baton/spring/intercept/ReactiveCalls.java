@@ -1,6 +1,7 @@
 package dev.baton.spring.intercept;
 
 import dev.baton.recipes.FencedLease;
+import dev.baton.recipes.scheduler.JobContext;
 import io.micrometer.observation.Observation;
 import java.lang.reflect.Method;
 import java.util.Objects;
@@ -16,21 +17,27 @@ import org.reactivestreams.Subscriber;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.util.ClassUtils;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
 import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 
 /**
  * Runs reactive methods and Kotlin suspend functions under a lease. Requires Reactor.
  *
- * <p>The client reports a lost lease on a thread that all users of that lease share. Each such signal moves to Reactor's
- * {@code boundedElastic} scheduler before it reaches user code, which could otherwise stall the others.
+ * <p>The client reports a lost lease on a thread that all users of that lease share. Each such signal moves to a thread of
+ * its own before it reaches user code, which could otherwise stall the others.
  */
 public final class ReactiveCalls {
     /** The key of the current observation in Reactor's context, from Micrometer's ObservationThreadLocalAccessor. */
     public static final String OBSERVATION = "micrometer.observation";
+
+    /** Not {@code boundedElastic}, whose threads can be virtual, and would then wait for those that are busy. */
+    private static final Scheduler CANCELLATIONS = Schedulers.fromExecutor(
+            task -> Thread.ofPlatform().name("baton-cancel").daemon().start(task));
 
     private ReactiveCalls() {}
 
@@ -63,7 +70,7 @@ public final class ReactiveCalls {
         return Flux.<Object>from(subscriber -> subscribe(() -> proceed(call, scope, users), scope, users, subscriber))
                 .subscribeOn(scheduler, false)
                 // Signal the loss as a value: takeUntilOther would propagate an error without cancelling the work.
-                .takeUntilOther(Mono.fromFuture(loss).publishOn(scheduler).doOnNext(reason -> lost.set(true)))
+                .takeUntilOther(Mono.fromFuture(loss).publishOn(CANCELLATIONS).doOnNext(reason -> lost.set(true)))
                 .concatWith(Mono.fromRunnable(() -> {
                     if (lost.get()) {
                         scope.whole().requireHeld();
@@ -144,39 +151,43 @@ public final class ReactiveCalls {
         }));
     }
 
-    /** Subscribes to the reactive result of a job, and waits until it terminates. */
-    public static void await(ReactiveAdapter adapter, Object result, Observation observation) throws Throwable {
-        await((scope, users) -> publisherOf(adapter, result, scope, users), observation);
-    }
-
-    /** Runs a job's suspend function and waits for its coroutine to complete, even after an interrupt. */
-    public static void awaitSuspending(Method method, Object bean, Object[] arguments, Observation observation)
+    /** Subscribes to the reactive result of a job on this thread, and waits until it terminates. */
+    public static void await(ReactiveAdapter adapter, Object result, JobContext run, Observation observation)
             throws Throwable {
-        await((scope, users) -> Coroutines.invoke(method, bean, arguments, scope, users), observation);
+        await((scope, users) -> publisherOf(adapter, result, scope, users), run, observation);
     }
 
-    private static void await(BiFunction<LeaseScope, UseCount, Publisher<?>> work, Observation observation)
+    /** Starts a job's suspend function on this thread, and waits for its coroutine to complete, even after an interrupt. */
+    public static void awaitSuspending(
+            Method method, Object bean, Object[] arguments, JobContext run, Observation observation) throws Throwable {
+        await((scope, users) -> Coroutines.invoke(method, bean, arguments, scope, users), run, observation);
+    }
+
+    private static void await(
+            BiFunction<LeaseScope, UseCount, Publisher<?>> work, JobContext run, Observation observation)
             throws Throwable {
         LeaseScope scope = Objects.requireNonNull(LeaseScope.current());
         CompletableFuture<Boolean> idle = new CompletableFuture<>();
         UseCount users = new UseCount(() -> idle.complete(true));
-        CompletableFuture<?> done = Flux.<Object>from(subscriber ->
-                        observation.scoped(() -> subscribe(() -> work.apply(scope, users), scope, users, subscriber)))
-                // A synchronous publisher does all its work inside subscribe(), so this thread must stay free to
-                // cancel it.
-                .subscribeOn(new ApplicationScheduler(Thread.currentThread().getContextClassLoader()), false)
-                .then()
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        Disposable subscribed = Flux.<Object>from(
+                        subscriber -> subscribe(() -> work.apply(scope, users), scope, users, subscriber))
+                // This thread cannot cancel the work in time: a synchronous publisher keeps it inside subscribe(), and
+                // a virtual thread may have to wait for a carrier.
+                .doOnSubscribe(subscription -> run.onCancel(() -> {
+                    subscription.cancel();
+                    done.cancel(false); // the work may consume the interrupt that follows
+                }))
                 .contextWrite(contextOf(scope).put(OBSERVATION, observation))
-                .toFuture();
+                .subscribe(null, done::completeExceptionally, () -> done.complete(true));
         try {
             done.get();
         } catch (ExecutionException e) {
             throw Objects.requireNonNullElse(e.getCause(), e);
         } finally {
-            done.cancel(false); // cancels the subscription after an interrupt
+            subscribed.dispose(); // after an interrupt
             users.release();
-            // Keep the run open until subscribe() has returned and a coroutine has completed, including its finally
-            // blocks after a cancellation.
+            // Keep the run open until a coroutine has completed, including its finally blocks after a cancellation.
             idle.join();
         }
     }

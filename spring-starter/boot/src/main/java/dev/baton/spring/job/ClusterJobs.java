@@ -503,14 +503,14 @@ final class ClusterJobs
         });
     }
 
-    /** Blocks until the job's work is complete, even if it is asynchronous, so that an interrupt can cancel it. */
+    /** Blocks until the job's work is complete, even if it is asynchronous, so that the run lasts as long. */
     private static void invoke(Job job, JobContext run, Observation observation) throws Throwable {
         Object[] arguments = new Object[job.method().getParameterCount()]; // Spring fills in a Kotlin continuation
         if (arguments.length > 0 && job.method().getParameterTypes()[0] == JobContext.class) {
             arguments[0] = run;
         }
         if (KotlinDetector.isSuspendingFunction(job.method())) {
-            ReactiveCalls.awaitSuspending(job.method(), job.bean(), arguments, observation);
+            ReactiveCalls.awaitSuspending(job.method(), job.bean(), arguments, run, observation);
             return;
         }
         Object result;
@@ -525,7 +525,7 @@ final class ClusterJobs
             run.onCancel(() -> Stages.cancel(stage)); // a virtual thread may not get to handle its interrupt in time
             Stages.await(stage);
         } else if (result != null && adapter != null) {
-            ReactiveCalls.await(adapter, result, observation);
+            ReactiveCalls.await(adapter, result, run, observation);
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.baton.spring.job;
 
-import dev.baton.recipes.lock.LockOptions;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.ClusterScheduled;
 import dev.baton.spring.intercept.CallLocks;
@@ -45,8 +44,10 @@ final class JobCallInterceptor implements MethodInterceptor {
 
     private @Nullable Object lock(GuardedCall call) throws Throwable {
         // Wait as long as for any other lock. With zero, the call would fail whenever an instance briefly holds the
-        // lock
-        // to check whether a run is due.
-        return locks.invoke(call, jobs.lockPathsOf(call), /* timeout= */ null, LockOptions.Layout.CURATOR);
+        // lock to check whether a run is due.
+        return locks.invoke(
+                call,
+                jobs.lockPathsOf(call),
+                "The method is a job. To request a run without waiting for the current one, call BatonJobRegistry.get(name).runNow().");
     }
 }

@@ -17,8 +17,15 @@ import java.util.List;
  * @param subject what runs under the locks, for messages
  * @param paths the paths of the locks, in the order of their acquisition; not empty
  * @param timeout how long the call waits for all of them together; zero if it does not wait
+ * @param adviceIfBusy a sentence for the exception after that wait, or an empty string
  */
-record LockRequest(String subject, BatonClient client, List<String> paths, Duration timeout, LockOptions options) {
+record LockRequest(
+        String subject,
+        BatonClient client,
+        List<String> paths,
+        Duration timeout,
+        LockOptions options,
+        String adviceIfBusy) {
     /** Returns a lock that skips the check of {@link CallKind#MUTEX}, which {@link #check} replaces. */
     Mutex mutex(String path) {
         return Mutex.on(RecipeContext.withoutLockCheck(client), path, options);
@@ -41,7 +48,7 @@ record LockRequest(String subject, BatonClient client, List<String> paths, Durat
     /** Returns the exception for a failed acquisition. */
     LockNotAcquiredException failed(String path, Throwable cause) {
         boolean busy = cause instanceof LockTimeoutException timedOut && timedOut.isBusy();
-        return new LockNotAcquiredException(subject, path, busy, cause);
+        return new LockNotAcquiredException(subject, path, busy, cause, busy ? adviceIfBusy : "");
     }
 
     /** Rejects the acquisition of a lock in a transaction that could commit after the release. */

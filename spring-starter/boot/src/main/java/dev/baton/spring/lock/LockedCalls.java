@@ -55,13 +55,18 @@ final class LockedCalls implements CallLocks, RecipeSource {
     }
 
     @Override
-    public @Nullable Object invoke(
-            GuardedCall call, List<String> paths, @Nullable Duration timeout, LockOptions.Layout layout)
+    public @Nullable Object invoke(GuardedCall call, List<String> paths, String adviceIfBusy) throws Throwable {
+        return invoke(call, request(call.describe(), paths, null, LockOptions.Layout.CURATOR, adviceIfBusy));
+    }
+
+    /** Invokes a method under locks. The timeout is for all of them together, or null for the default. */
+    @Nullable
+    Object invoke(GuardedCall call, List<String> paths, @Nullable Duration timeout, LockOptions.Layout layout)
             throws Throwable {
-        if (paths.isEmpty()) {
-            return call.proceed();
-        }
-        LockRequest request = request(call.describe(), paths, timeout, layout);
+        return paths.isEmpty() ? call.proceed() : invoke(call, request(call.describe(), paths, timeout, layout, ""));
+    }
+
+    private @Nullable Object invoke(GuardedCall call, LockRequest request) throws Throwable {
         if (!call.isReactive()) {
             Class<?> type = call.method().getReturnType();
             return invokeOnThisThread(request, CallKind.CLUSTER_LOCK, TransactionState.checkedFor(call), type, () -> {
@@ -91,14 +96,18 @@ final class LockedCalls implements CallLocks, RecipeSource {
         if (paths.isEmpty()) {
             return task.run();
         }
-        LockRequest request = request("the task", paths, timeout, layout);
+        LockRequest request = request("the task", paths, timeout, layout, "");
         TransactionState transaction = TransactionState.outsideTests();
         request.check(CallKind.NESTED_TASK, transaction, request.paths().get(0));
         return invokeOnThisThread(request, CallKind.TASK, transaction, null, task);
     }
 
     private LockRequest request(
-            String subject, List<String> paths, @Nullable Duration timeout, LockOptions.Layout layout) {
+            String subject,
+            List<String> paths,
+            @Nullable Duration timeout,
+            LockOptions.Layout layout,
+            String adviceIfBusy) {
         Beans found = beans;
         if (found == null) {
             found = findBeans(); // without a lock, which could deadlock with the bean factory's during startup
@@ -111,7 +120,8 @@ final class LockedCalls implements CallLocks, RecipeSource {
                 found.client(),
                 ordered,
                 timeout != null ? timeout : DefaultTimeout.of(found.client()),
-                found.options().withLayout(layout));
+                found.options().withLayout(layout),
+                adviceIfBusy);
     }
 
     private Beans findBeans() {

@@ -242,8 +242,7 @@ class QueueOperationsTest {
     }
 
     private Map<String, Object> change(String action, String version) {
-        var request = new QueueOperations.Request("shown", action, null, null, null, null, null, null, null, version);
-        return new QueueOperations(queues, List.of()).onTasks(action, request);
+        return call("tasks/" + action, "queue=shown", "key=" + action, "version=" + version);
     }
 
     @ParameterizedTest

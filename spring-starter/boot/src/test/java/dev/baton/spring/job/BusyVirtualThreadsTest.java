@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.recipes.scheduler.JobContext;
+import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.ClusterScheduled;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.lock.BatonLockAutoConfiguration;
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadFactory;
 import jdk.management.VirtualThreadSchedulerMXBean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -23,6 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /** Loses a lease while jobs occupy all carrier threads. The JDK does not preempt them, so no other virtual thread runs. */
 @Tag("extended")
@@ -34,6 +40,7 @@ class BusyVirtualThreadsTest {
             ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
     private final int parallelism = carriers.getParallelism();
     private final Set<String> events = ConcurrentHashMap.newKeySet();
+    private Schedulers.Snapshot schedulers;
 
     @AutoClose
     private final EmbeddedBaton server = EmbeddedBaton.start();
@@ -72,16 +79,40 @@ class BusyVirtualThreadsTest {
             events.add("future started");
             return work;
         }
+
+        @ClusterScheduled(name = "mono", fixedDelayString = TEN_YEARS)
+        public Mono<Void> mono() {
+            return endless("mono");
+        }
+
+        @ClusterLock(name = "stock")
+        public Mono<Void> locked() {
+            return endless("locked");
+        }
+
+        private Mono<Void> endless(String name) {
+            return Mono.<Void>never()
+                    .doOnRequest(_ -> events.add(name + " started"))
+                    .doOnCancel(() -> events.add(name + " stopped"));
+        }
     }
 
     @BeforeEach
     void useTwoCarriers() {
         carriers.setParallelism(2);
+        // Spring Boot's switch also moves boundedElastic to virtual threads, but only before Reactor is loaded.
+        schedulers = Schedulers.setFactoryWithSnapshot(new Schedulers.Factory() {
+            @Override
+            public Scheduler newBoundedElastic(int threads, int tasks, ThreadFactory factory, int ttlSeconds) {
+                return Schedulers.fromExecutorService(Executors.newVirtualThreadPerTaskExecutor());
+            }
+        });
     }
 
     @AfterEach
     void restoreCarriers() {
         carriers.setParallelism(parallelism);
+        Schedulers.resetFrom(schedulers);
     }
 
     @Test
@@ -100,8 +131,10 @@ class BusyVirtualThreadsTest {
                         "spring.lifecycle.timeout-per-shutdown-phase=100ms",
                         "spring.threads.virtual.enabled=true")
                 .run(context -> {
-                    List<String> jobs = List.of("future", "first", "second");
+                    List<String> jobs = List.of("mono", "future", "first", "second");
                     try {
+                        var unused = context.getBean(Jobs.class).locked().toFuture();
+                        awaitEvent("locked started");
                         for (String job : jobs) {
                             context.getBean(BatonJobRegistry.class).get(job).runNow();
                             awaitEvent(job + " started");
@@ -111,6 +144,7 @@ class BusyVirtualThreadsTest {
                         server.kill();
 
                         jobs.forEach(job -> awaitEvent(job + " stopped"));
+                        awaitEvent("locked stopped");
                         assertThat(bystander.isAlive())
                                 .as("the carriers were busy all the time")
                                 .isTrue();

@@ -23,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
@@ -31,6 +32,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.task.TaskDecorator;
+import reactor.core.publisher.Mono;
 
 /** Checks the thread and the context in which a job runs, which Spring Boot's settings for {@code @Scheduled} choose. */
 @BatonTest
@@ -67,6 +69,15 @@ class JobDecoratorTest {
 
         @ClusterScheduled(name = "thread", fixedDelayString = TEN_YEARS)
         public void noteThread() {
+            note();
+        }
+
+        @ClusterScheduled(name = "mono", fixedDelayString = TEN_YEARS)
+        public Mono<Void> noteThreadOnSubscription() {
+            return Mono.fromRunnable(this::note);
+        }
+
+        private void note() {
             seen.add(USER.orElse("nobody") + ", virtual="
                     + Thread.currentThread().isVirtual());
         }
@@ -109,12 +120,12 @@ class JobDecoratorTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aRunIsDecoratedOnEitherKindOfThread(boolean virtual) {
+    @CsvSource({"thread, false", "thread, true", "mono, false", "mono, true"})
+    void aRunIsDecoratedOnEitherKindOfThread(String job, boolean virtual) {
         decoratedBy(new Appending("system", 0))
                 .withPropertyValues("spring.threads.virtual.enabled=" + virtual)
                 .run(context -> {
-                    assertThat(run(context, "thread", 1).outcome()).isEqualTo(JobOutcome.DONE);
+                    assertThat(run(context, job, 1).outcome()).isEqualTo(JobOutcome.DONE);
                     assertThat(seen).containsExactly("system, virtual=" + virtual);
                 });
     }

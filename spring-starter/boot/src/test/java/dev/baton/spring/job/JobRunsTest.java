@@ -44,6 +44,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -330,6 +331,29 @@ class JobRunsTest {
                 });
     }
 
+    @Test
+    @Tag("extended") // waits ten seconds
+    void aDirectCallThatGivesUpAdvisesRunNow() {
+        runner.withBean(Jobs.class).run(context -> {
+            job(context, "blocking").runNow();
+            job(context, "flux").runNow();
+            List<Work> runs = List.of(works.next(), works.next());
+            Jobs jobs = context.getBean(Jobs.class);
+            try {
+                CompletableFuture<Void> reactive = jobs.flux().then().toFuture();
+
+                assertThatThrownBy(jobs::blocking)
+                        .isInstanceOfSatisfying(
+                                LockNotAcquiredException.class,
+                                e -> assertThat(e.isBusy()).isTrue())
+                        .hasMessageContainingAll(pathOf("blocking"), "runNow()");
+                assertThat(reactive).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("runNow()");
+            } finally {
+                runs.forEach(run -> run.result().complete("done"));
+            }
+        });
+    }
+
     /** Retries the call, since a busy machine can take longer than a direct call waits. */
     private static void callUntilNotBusy(Jobs jobs) throws InterruptedException, ExecutionException {
         try {
@@ -441,6 +465,12 @@ class JobRunsTest {
                     .then();
         }
 
+        /** Returns a Mono that blocks the subscribing thread, and consumes its interrupt. */
+        @ClusterScheduled(name = "waiting", fixedDelayString = TEN_YEARS)
+        public Mono<String> waiting() {
+            return Mono.fromCallable(() -> works.start(CurrentLease.get()).get());
+        }
+
         @ClusterScheduled(name = "fatal", fixedDelayString = TEN_YEARS)
         public Mono<Void> fatal() {
             return Mono.fromRunnable(() -> {
@@ -481,6 +511,18 @@ class JobRunsTest {
             } finally {
                 work.result().complete("stop");
             }
+        });
+    }
+
+    @Test
+    void cancellingEndsAPublisherThatBlocks() {
+        runner.withBean(ReactiveJobs.class).run(context -> {
+            job(context, "waiting").runNow();
+            works.next();
+
+            job(context, "waiting").cancel();
+
+            assertThat(ended("waiting", 1).get(0).message()).isEqualTo("the run was cancelled");
         });
     }
 

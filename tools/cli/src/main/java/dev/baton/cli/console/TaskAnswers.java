@@ -2,12 +2,10 @@ package dev.baton.cli.console;
 
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,23 +59,25 @@ record TaskAnswers(@Nullable ActuatorClient endpoint) {
             throws InterruptedException {
         // The parameter "key" is the console's own.
         Map<String, Object> task = Map.of("queue", request.parameter("queue"), "key", request.parameter("task"));
-        Object current = endpoint.post("find", task).get("task");
-        if (current != null && !versionOf(current).equals(request.parameter("version"))) {
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    "Nothing was changed, because the task now has another due time or payload. Close this dialog and check it.");
+        Map<String, Object> shown = new HashMap<>(task);
+        shown.put("version", request.parameter("version"));
+        if (Boolean.TRUE.equals(endpoint.post(action, shown).get("accepted"))) {
+            return Map.of();
         }
-        if (current == null || !Boolean.TRUE.equals(endpoint.post(action, task).get("accepted"))) {
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    "Nothing was changed, because the task is no longer waiting: it was due, or has been cancelled.");
-        }
-        return Map.of();
+        throw new CommandException(
+                ExitCode.FAILED,
+                endpoint.post("find", task).get("task") != null
+                        ? "Nothing was changed, because the task now has another due time or payload. Close this dialog and check it."
+                        : "Nothing was changed, because the task is no longer waiting: it was due, or has been cancelled.");
     }
 
-    /** Returns a checksum of a task's key, due time and payload. */
+    /** An application that sends no version would ignore it too, and change whichever task has the key. */
     private static String versionOf(Object task) {
-        return UUID.nameUUIDFromBytes(task.toString().getBytes(StandardCharsets.UTF_8))
-                .toString();
+        if (task instanceof Map<?, ?> fields && fields.get("version") instanceof String version) {
+            return version;
+        }
+        throw new CommandException(
+                ExitCode.FAILED,
+                "The application sends its tasks without a version. Use the console of the same release as its starter.");
     }
 }

@@ -60,8 +60,12 @@ final class MockActuator implements AutoCloseable {
             case "list" -> "orders".equals(request.get("queue")) ? list(request) : "{\"tasks\":[]}";
             case "find" -> tasks.containsKey(key) ? "{\"found\":true,\"task\":" + task(key) + "}" : "{\"found\":false}";
             default -> {
-                changes.add(action + " " + key);
-                yield "{\"accepted\":" + (tasks.remove(key) != null) + "}";
+                boolean accepted = tasks.containsKey(key) && versionOf(key).equals(request.get("version"));
+                if (accepted) {
+                    tasks.remove(key);
+                    changes.add(action + " " + key);
+                }
+                yield "{\"accepted\":" + accepted + "}";
             }
         };
     }
@@ -76,7 +80,12 @@ final class MockActuator implements AutoCloseable {
     }
 
     private String task(String key) {
-        return "{\"key\":\"%s\",\"dueAt\":\"2100-01-15T09:00:00Z\",\"payload\":\"%s\"}".formatted(key, tasks.get(key));
+        return "{\"key\":\"%s\",\"dueAt\":\"2100-01-15T09:00:00Z\",\"payload\":\"%s\",\"version\":\"%s\"}"
+                .formatted(key, tasks.get(key), versionOf(key));
+    }
+
+    private String versionOf(String key) {
+        return Integer.toHexString(tasks.get(key).hashCode());
     }
 
     @Override
