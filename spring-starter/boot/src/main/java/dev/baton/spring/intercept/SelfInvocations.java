@@ -193,9 +193,7 @@ final class SelfInvocations {
     private String remedy() {
         return "If the caller already holds that lock until the work has ended, let both call a private method without"
                 + " the annotation. Otherwise, "
-                + (isLock()
-                        ? "add the key to the caller's keys if the name is the same, or "
-                        : "")
+                + (isLock() ? "add the key to the caller's keys if the name is the same, or " : "")
                 + "inject the bean into itself with @Lazy, and call that reference outside a transaction."
                 + (refusedHelper ? " If only methods with that lock use the caller, make it private." : "");
     }

@@ -7,6 +7,7 @@ import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.internal.AotBuild;
 import dev.baton.spring.internal.PostProcessorConfiguration;
+import dev.baton.spring.internal.VirtualThreadSwitch;
 import dev.baton.spring.recipes.RecipeLifecycle;
 import dev.baton.spring.transaction.TransactionGuardConfiguration;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -76,8 +77,7 @@ public final class BatonQueueAutoConfiguration extends PostProcessorConfiguratio
 
     @Bean
     RecipeLifecycle<QueueListeners> batonQueueConsumers(QueueListeners listeners, BatonListenerProperties properties) {
-        // Spring Boot's Threading reads the same property, but is in different packages in versions 3 and 4.
-        boolean virtual = environment().getProperty("spring.threads.virtual.enabled", boolean.class, false);
+        boolean virtual = VirtualThreadSwitch.isOn(environment());
         return RecipeLifecycle.graceful(
                 () -> listeners.start(properties.enabled(), virtual), QueueListeners::closeAsync);
     }
