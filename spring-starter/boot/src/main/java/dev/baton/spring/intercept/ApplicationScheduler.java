@@ -12,8 +12,14 @@ import reactor.core.scheduler.Schedulers;
  * that share Reactor's jar also share those threads, which keep the loader of whoever started them.
  */
 public record ApplicationScheduler(@Nullable ClassLoader loader) implements Scheduler {
-    public static Scheduler of(BatonClient client) {
+    public static ApplicationScheduler of(BatonClient client) {
         return new ApplicationScheduler(RecipeContext.of(client).classLoader());
+    }
+
+    /** Returns a scheduler with new platform threads. Those of {@code boundedElastic} can be virtual, and all be busy. */
+    Scheduler forCancellations() {
+        return Schedulers.fromExecutor(
+                task -> Thread.ofPlatform().name("baton-cancel").daemon().start(withLoader(task)));
     }
 
     @Override

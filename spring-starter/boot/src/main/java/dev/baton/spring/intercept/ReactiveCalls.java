@@ -21,8 +21,6 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
-import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 
 /**
@@ -34,10 +32,6 @@ import reactor.util.context.Context;
 public final class ReactiveCalls {
     /** The key of the current observation in Reactor's context, from Micrometer's ObservationThreadLocalAccessor. */
     public static final String OBSERVATION = "micrometer.observation";
-
-    /** Not {@code boundedElastic}, whose threads can be virtual, and would then wait for those that are busy. */
-    private static final Scheduler CANCELLATIONS = Schedulers.fromExecutor(
-            task -> Thread.ofPlatform().name("baton-cancel").daemon().start(task));
 
     private ReactiveCalls() {}
 
@@ -65,12 +59,18 @@ public final class ReactiveCalls {
      *     does not stop it
      */
     public static Flux<Object> untilLost(
-            GuardedCall call, LeaseScope scope, UseCount users, CompletableFuture<?> loss, Scheduler scheduler) {
+            GuardedCall call,
+            LeaseScope scope,
+            UseCount users,
+            CompletableFuture<?> loss,
+            ApplicationScheduler scheduler) {
         AtomicBoolean lost = new AtomicBoolean();
         return Flux.<Object>from(subscriber -> subscribe(() -> proceed(call, scope, users), scope, users, subscriber))
                 .subscribeOn(scheduler, false)
                 // Signal the loss as a value: takeUntilOther would propagate an error without cancelling the work.
-                .takeUntilOther(Mono.fromFuture(loss).publishOn(CANCELLATIONS).doOnNext(reason -> lost.set(true)))
+                .takeUntilOther(Mono.fromFuture(loss)
+                        .publishOn(scheduler.forCancellations())
+                        .doOnNext(reason -> lost.set(true)))
                 .concatWith(Mono.fromRunnable(() -> {
                     if (lost.get()) {
                         scope.whole().requireHeld();

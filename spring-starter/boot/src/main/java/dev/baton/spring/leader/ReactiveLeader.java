@@ -11,7 +11,6 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Scheduler;
 
 /** Runs reactive methods and Kotlin suspend functions on the leader. Requires Reactor. */
 final class ReactiveLeader {
@@ -24,7 +23,7 @@ final class ReactiveLeader {
      * @param gate returns the gate once its election has a result, or null; it can block
      */
     static Object call(GuardedCall call, @Nullable ClassLoader loader, Callable<@Nullable LeaderGate> gate) {
-        Scheduler scheduler = new ApplicationScheduler(loader);
+        ApplicationScheduler scheduler = new ApplicationScheduler(loader);
         Flux<Object> work = Mono.fromCallable(() -> Optional.ofNullable(gate.call()))
                 .subscribeOn(scheduler)
                 .flatMapMany(found -> Flux.deferContextual(context -> {

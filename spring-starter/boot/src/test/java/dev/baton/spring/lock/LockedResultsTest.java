@@ -267,8 +267,8 @@ class LockedResultsTest {
 
         client.delete(held.get().participantPath());
 
-        assertThat(List.of(outcome.get(), cancelled.get(20, TimeUnit.SECONDS)))
-                .noneMatch(thread -> thread.contains("baton"));
+        assertThat(outcome.get()).doesNotContain("baton");
+        assertThat(cancelled.get(20, TimeUnit.SECONDS)).isEqualTo("baton-cancel"); // which serves only this call
     }
 
     @Test
