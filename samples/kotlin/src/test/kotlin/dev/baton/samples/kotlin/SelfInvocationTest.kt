@@ -125,6 +125,9 @@ open class CarefulAccounts : Accounts() {
         }
         amounts.asFlow().collect { withdraw(account) }
         runCatching { withdraw(account) }
+        withContext(Dispatchers.IO) {
+            coroutineScope { withContext(Dispatchers.Default) { repeat(2) { coroutineScope { withdraw(account) } } } }
+        }
     }
 
     private suspend fun pause(then: () -> Unit) {

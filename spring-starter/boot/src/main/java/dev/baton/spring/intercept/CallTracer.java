@@ -99,9 +99,10 @@ final class CallTracer {
 
     private Value follow(MethodBody method, List<Value> operands, HeldLocks held) {
         if (operands.stream().anyMatch(Value::isRelevant)) {
-            if (contexts.getOrDefault(method, 0) < MAX_CONTEXTS) {
+            if (contexts.getOrDefault(method, 0) < MAX_CONTEXTS && Collections.frequency(stack, method) < MAX_ROUNDS) {
                 return evaluate(method, operands, held);
             }
+            // Past a limit, the closures are judged here, as if the method were other code.
             operands.stream()
                     .flatMap(operand -> operand.closures().stream())
                     .filter(closure -> forgotten.add(List.of(closure, held)))

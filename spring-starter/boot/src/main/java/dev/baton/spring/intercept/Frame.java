@@ -109,8 +109,11 @@ final class Frame {
             return tracer.keys(elements.getOrDefault(operands.getFirst().id(), List.of()));
         }
         List<Value> all = new ArrayList<>(operands);
-        if (createsClosure(call, operands)) {
-            all.set(0, tracer.closure(operands.getFirst().id(), call, "", operands.subList(1, operands.size())));
+        if (call.type().descriptorString().contains("Lkotlin/coroutines/Continuation;)")) {
+            all.set(all.size() - 1, Value.NOTHING); // it only resumes the caller
+        }
+        if (createsClosure(call, all)) {
+            all.set(0, tracer.closure(operands.getFirst().id(), call, "", List.copyOf(all.subList(1, all.size()))));
             put(operands.getFirst(), all.getFirst());
         }
         Value returned = tracer.call(call, all, held, id);

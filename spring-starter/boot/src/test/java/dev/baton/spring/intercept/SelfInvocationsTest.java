@@ -237,6 +237,16 @@ class SelfInvocationsTest {
         }
     }
 
+    static class DeeplyNested extends Bank {
+        public void work() {
+            timed(() -> timed(() -> timed(() -> timed(() -> timed(() -> timed(() -> deposit(1, 7)))))));
+        }
+
+        private void timed(Runnable step) {
+            step.run();
+        }
+    }
+
     static class SuperWithOtherKey extends Bank {
         @Override
         public void deposit(double amount, long id) {
@@ -382,6 +392,7 @@ class SelfInvocationsTest {
         "LockInCodeIsNoElection, LockInCodeIsNoElection.work calls lead",
         "Fluent, Fluent.work calls deposit",
         "ThroughAnInnerObject, ThroughAnInnerObject.work calls deposit",
+        "DeeplyNested, DeeplyNested.work calls deposit",
         "InAField, InAField.work calls deposit",
         "InAStaticField, InAStaticField.work calls deposit",
         "ComputedKey, ComputedKey.work calls deposit",
