@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.baton.client.DataCodec;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -114,6 +115,23 @@ class JacksonCodecTest {
         assertThatThrownBy(() -> codec(Envelope.class).encode(new Envelope(List.of(new Address()))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("Address", "street", "add getters");
+    }
+
+    static class Signup {
+        @Deprecated // stands for @NotNull
+        final String email = "ann@example.com";
+
+        public boolean isValid() {
+            return true;
+        }
+    }
+
+    @Test
+    void anObjectOfWhichOnlyABooleanWouldArriveIsRefused() {
+        for (Object content : List.of(new Signup(), BitSet.valueOf(new long[] {5}))) {
+            assertThatThrownBy(() -> codec(Envelope.class).encode(new Envelope(content)))
+                    .hasMessageContaining("would be stored without its field");
+        }
     }
 
     @Test

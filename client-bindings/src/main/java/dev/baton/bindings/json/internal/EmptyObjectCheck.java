@@ -1,8 +1,11 @@
 package dev.baton.bindings.json.internal;
 
+import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -75,16 +78,18 @@ public final class EmptyObjectCheck {
 
     private static boolean hasData(Field field, Object written) {
         try {
-            return switch (field.get(written)) {
-                case null -> false;
-                case CharSequence text -> !text.isEmpty();
-                case Collection<?> elements -> !elements.isEmpty();
-                case Map<?, ?> entries -> !entries.isEmpty();
-                case Optional<?> optional -> optional.isPresent();
-                case Object value -> !value.getClass().isArray() || Array.getLength(value) > 0;
-            };
+            // The fields of a class of the JDK, such as BitSet, cannot be read, but are lost all the same.
+            return !field.trySetAccessible()
+                    || switch (field.get(written)) {
+                        case null -> false;
+                        case CharSequence text -> !text.isEmpty();
+                        case Collection<?> elements -> !elements.isEmpty();
+                        case Map<?, ?> entries -> !entries.isEmpty();
+                        case Optional<?> optional -> optional.isPresent();
+                        case Object value -> !value.getClass().isArray() || Array.getLength(value) > 0;
+                    };
         } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e); // the shape has only accessible fields
+            throw new IllegalStateException(e); // it has been made accessible
         }
     }
 
@@ -102,9 +107,8 @@ public final class EmptyObjectCheck {
                 return new Shape(List.of(), Set.of(), null);
             }
             // Nor need the others be: a getter may return a field with another name, such as mEnabled.
-            fields.removeIf(field -> (!booleans.isEmpty() && isBoolean(field.getType()))
-                    || isLeftOutOnPurpose(type, field)
-                    || !field.trySetAccessible());
+            fields.removeIf(
+                    field -> (!booleans.isEmpty() && isBoolean(field.getType())) || isLeftOutOnPurpose(type, field));
             return new Shape(fields, booleans, mapper.typeIdName(type));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -135,11 +139,19 @@ public final class EmptyObjectCheck {
     private static boolean isLeftOutOnPurpose(Class<?> type, Field field) {
         return Modifier.isTransient(field.getModifiers())
                 || field.isSynthetic()
-                || field.getAnnotations().length > 0
+                || Stream.of(field.getAnnotations()).anyMatch(EmptyObjectCheck::isAboutSerialization)
                 || hasGetter(type, field) // the mapper skips a public getter only if it is told to
                 || hierarchyOf(type)
                         .map(owner -> owner.getAnnotation(JsonIgnoreProperties.class))
                         .anyMatch(ignored ->
                                 ignored != null && List.of(ignored.value()).contains(field.getName()));
+    }
+
+    /** Returns false for an annotation such as {@code @NotNull}, which does not say that a field is left out. */
+    private static boolean isAboutSerialization(Annotation annotation) {
+        Class<?> type = annotation.annotationType();
+        return type.isAnnotationPresent(JacksonAnnotation.class)
+                || type.isAnnotationPresent(JacksonAnnotationsInside.class)
+                || type.getSimpleName().endsWith("Transient");
     }
 }

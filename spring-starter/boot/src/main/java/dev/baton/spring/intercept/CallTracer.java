@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -54,12 +53,12 @@ final class CallTracer {
     private Set<Miss> misses = new HashSet<>();
 
     /** A call that lacks the locks that its method needs. */
-    record Miss(Method target, List<DeclaredLock> needed, HeldLocks held) {}
+    record Miss(Method target, List<DeclaredLock> needed, HeldLocks held, boolean ofSuper) {}
 
     interface Judge {
         /** Examines a call on the bean, and returns null if it is harmless. */
         @Nullable
-        Miss examine(MethodBody caller, Call call, MethodBody callee, List<Value> operands, HeldLocks held);
+        Miss examine(Call call, MethodBody callee, List<Value> operands, HeldLocks held);
     }
 
     private record Outcome(Value result, Set<Miss> misses) {
@@ -87,7 +86,9 @@ final class CallTracer {
     Set<Miss> enter(MethodBody method, List<Value> operands, HeldLocks held) {
         contexts.clear();
         misses = new HashSet<>();
-        run(follow(method, operands, held).closures(), Value.of("returned"), held.detach());
+        Value result = follow(method, operands, held);
+        // The locks outlast the work inside a future or a publisher that the method returns.
+        escape(held.waits() ? new Value(result.id(), false, result.closures(), Set.of()) : result, held);
         return misses;
     }
 
@@ -172,8 +173,7 @@ final class CallTracer {
         Value receiver = call.isStatic() ? Value.NOTHING : operands.getFirst();
         MethodBody callee = receiver.mayBeBean() ? code.resolveOnBean(call) : code.resolve(call);
         if (callee != null) {
-            MethodBody caller = Objects.requireNonNullElse(stack.peek(), callee);
-            Miss miss = receiver.mayBeBean() ? judge.examine(caller, call, callee, operands, held) : null;
+            Miss miss = receiver.mayBeBean() ? judge.examine(call, callee, operands, held) : null;
             if (miss == null) {
                 return follow(callee, operands, held);
             }
@@ -182,6 +182,10 @@ final class CallTracer {
         }
         Value result = Value.NOTHING;
         boolean unknown = receiver.closures().isEmpty() || !call.isVirtual();
+        if (unknown && call.isVirtual() && operands.stream().anyMatch(Value::mayBeBean)) {
+            // The receiver may be an instance of a nested class, such as a strategy or a constant of an enum.
+            relevance.implementationsOf(call).forEach(method -> follow(method, operands, held));
+        }
         for (Closure closure : call.isVirtual() ? receiver.closures() : Set.<Closure>of()) {
             MethodBody method = methodsOf(closure).get(call.signature());
             List<Value> all = Stream.concat(
@@ -207,20 +211,30 @@ final class CallTracer {
         if (withTemplate && call.owner().equals(TEMPLATE) && operands.size() > 2) {
             inside = held.with(templateLocks(operands), call.name().startsWith("call"));
         }
+        Value given = Value.of(id);
         Value kept = Value.of(id);
-        for (Value operand : operands) {
-            kept = kept.wrapping(operand.wrapped());
+        for (int i = 0; i < operands.size(); i++) {
+            Set<Closure> wrapped = operands.get(i).wrapped();
+            given = given.wrapping(wrapped);
+            kept = wrapped.isEmpty() || others.usesUp(call, i) ? kept : kept.wrapping(wrapped);
         }
-        run(detached ? kept.wrapped() : Set.of(), kept, inside);
+        run(detached ? given.wrapped() : Set.of(), given, inside);
         // An instance that calls the constructor of its superclass does not yet hand itself over.
         for (int i = call.isConstructor() ? 1 : 0; i < operands.size(); i++) {
             Set<Closure> tasks = operands.get(i).closures();
-            Value returned = run(tasks, kept, inside);
-            run(returned.closures(), kept, detached ? inside : held);
+            Value returned = run(tasks, given, inside);
+            run(returned.closures(), given, detached ? inside : held);
             kept = kept.wrapping(returned.closures()).wrapping(returned.wrapped());
             kept = !tasks.isEmpty() && others.keeps(call, i) ? kept.wrapping(tasks) : kept;
         }
         return kept;
+    }
+
+    /** Follows the closures in a value that outlives the call, so that they can run without its locks. */
+    void escape(Value value, HeldLocks held) {
+        for (Set<Closure> tasks : List.of(value.closures(), value.wrapped())) {
+            run(run(tasks, Value.of("later"), held.detach()).closures(), Value.of("later'"), held.detach());
+        }
     }
 
     /** Returns the result of {@code LockTemplate.keys}, given the IDs of its arguments. */

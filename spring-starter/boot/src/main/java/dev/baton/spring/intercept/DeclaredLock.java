@@ -10,6 +10,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.Literal;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
 
 /**
  * A lock, an election or a job that a bean's code names, in a form that can be compared before any call is made.
@@ -39,18 +42,25 @@ record DeclaredLock(String name, String key, String description) {
                     ? several
                     : new String[] {attributes.get("key") instanceof String one ? one : ""};
             for (String key : keys) {
-                String bound = VARIABLE.matcher(key.strip().replace("#root.", ""))
-                        .replaceAll(variable -> {
-                            int index = Annotated.parameterIndex(method, String.valueOf(variable.group(1)));
-                            return Matcher.quoteReplacement(
-                                    index < 0
-                                            ? UNKNOWN
-                                            : quote(operands.get(index + 1).id()));
-                        });
+                String bound = key.isEmpty() ? "" : bind(key, method, operands);
                 locks.add(new DeclaredLock(name, bound, "'" + name + "'" + (key.isEmpty() ? "" : " for " + key)));
             }
         }
         return locks;
+    }
+
+    private static String bind(String key, Method method, List<Value> operands) {
+        SpelNode expression = new SpelExpressionParser().parseRaw(key).getAST();
+        if (expression instanceof Literal literal) {
+            return quote(
+                    Value.ofConstant(String.valueOf(literal.getLiteralValue().getValue()))
+                            .id());
+        }
+        return VARIABLE.matcher(expression.toStringAST().replace("#root.", "")).replaceAll(variable -> {
+            int index = Annotated.parameterIndex(method, String.valueOf(variable.group(1)));
+            return Matcher.quoteReplacement(
+                    index < 0 ? UNKNOWN : quote(operands.get(index + 1).id()));
+        });
     }
 
     /** Returns a lock of {@code LockTemplate}, given its name if that is a constant, and the ID of its key if it has one. */

@@ -18,6 +18,7 @@ import java.lang.classfile.instruction.StoreInstruction;
 import java.lang.reflect.AccessFlag;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,6 +40,9 @@ final class Frame {
 
     /** The IDs of the elements that the method has put into an array, by the ID of the array. */
     private final Map<String, List<String>> elements = new HashMap<>();
+
+    /** The IDs of the objects that the bean keeps between calls, in or behind its fields. */
+    private final Set<String> lasting = new HashSet<>();
 
     private Value result = Value.NOTHING;
 
@@ -74,7 +78,8 @@ final class Frame {
             case ArrayStoreInstruction _ -> {
                 elements.computeIfAbsent(operands.getFirst().id(), _ -> new ArrayList<>())
                         .add(operands.getLast().id());
-                tracer.run(operands.getLast().closures(), Value.of(id), held);
+                boolean lasts = lasting.contains(operands.getFirst().id());
+                tracer.run(operands.getLast().closures(), Value.of(id), lasts ? held.detach() : held);
                 yield put(operands.getFirst(), operands.getLast());
             }
             case FieldInstruction access -> access(access, operands, id);
@@ -120,7 +125,14 @@ final class Frame {
         if (!call.isStatic() && !operands.getFirst().mayBeBean()) {
             put(operands.getFirst(), Value.NOTHING.wrapping(returned.wrapped()));
         }
-        return returned.withId(id);
+        if (!call.isStatic() && lasting.contains(operands.getFirst().id())) {
+            lasting.add(id);
+            tracer.escape(OtherCode.stores(call) ? returned : Value.NOTHING, held);
+        }
+        if (OtherCode.mayReturnArgument(call)) {
+            returned = returned.or(operands.getLast());
+        }
+        return call.type().returnType().isPrimitive() ? Value.of(id) : returned.withId(id);
     }
 
     /** Returns whether a call constructs an instance of a nested class through which the bean can be reached. */
@@ -141,15 +153,21 @@ final class Frame {
         Value captured = field == null || isFinal ? capturedBy(holder, name, id) : null;
         if (access.opcode() == Opcode.GETFIELD || access.opcode() == Opcode.GETSTATIC) {
             Value content = code.beanFields().contains(field) ? Value.BEAN : Value.NOTHING;
-            return captured != null ? captured : content.withId(isFinal ? holder.id() + "." + name : id);
+            Value read = captured != null ? captured : content.withId(isFinal ? holder.id() + "." + name : id);
+            if (isStatic || holder.mayBeBean()) {
+                lasting.add(read.id());
+            }
+            return read;
         }
         Value stored = operands.getLast();
         // Spring overwrites the initial value of an injected field.
         if (stored.mayBeBean() && field != null && !MethodBody.hasAnnotation(field, "Autowired|Inject|Resource")) {
             code.beanFields().add(field);
         }
-        if (captured == null) {
-            tracer.run(stored.closures(), Value.of(id), isStatic || holder.mayBeBean() ? held.detach() : held);
+        if (isStatic || holder.mayBeBean()) {
+            tracer.escape(stored, held);
+        } else if (captured == null) {
+            tracer.run(stored.closures(), Value.of(id), held);
         }
         return Value.NOTHING;
     }

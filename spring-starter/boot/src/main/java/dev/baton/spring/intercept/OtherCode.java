@@ -2,6 +2,7 @@ package dev.baton.spring.intercept;
 
 import dev.baton.spring.intercept.MethodBody.Call;
 import java.lang.constant.ClassDesc;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** What is known about the methods of the JDK and of libraries that a bean calls. Their code is not read. */
@@ -24,6 +25,8 @@ final class OtherCode {
     private static final Pattern IS_TASK =
             Pattern.compile("java\\.lang\\.Runnable|java\\.util\\.(concurrent\\.Callable|function\\.Supplier)"
                     + "|org\\.reactivestreams\\.Publisher|kotlinx\\.coroutines\\.flow\\.Flow");
+    private static final Pattern STORES = Pattern.compile("add|put|offer|push|set|compute|merge");
+    private static final Set<String> DEFAULTS = Set.of("orElse", "requireNonNullElse", "getOrDefault");
 
     private final BeanCode code;
 
@@ -51,14 +54,34 @@ final class OtherCode {
         return COMPLETES_LATER.matcher(call.toString()).find();
     }
 
+    /** Returns whether a call returns its last argument if it has nothing else. */
+    static boolean mayReturnArgument(Call call) {
+        return call.owner().startsWith("java/util/") && DEFAULTS.contains(call.name());
+    }
+
+    /** Returns whether a call adds its arguments to its receiver. */
+    static boolean stores(Call call) {
+        return !call.isStatic() && STORES.matcher(call.name()).lookingAt();
+    }
+
     /** Returns whether a call may keep a task for later: as an element, or inside a task or a publisher that it makes. */
     boolean keeps(Call call, int operand) {
+        return typeOf(call, operand).equals("java/lang/Object") || makesTask(call);
+    }
+
+    /** Returns whether a call runs or replaces the tasks inside an operand, so that its result does not have them. */
+    boolean usesUp(Call call, int operand) {
+        return (is(typeOf(call, operand), IS_TASK) || call.name().matches("(map|flatMap).*")) && !makesTask(call);
+    }
+
+    private boolean makesTask(Call call) {
+        return is(
+                call.isConstructor() ? call.owner() : internalNameOf(call.type().returnType()), IS_TASK);
+    }
+
+    private static String typeOf(Call call, int operand) {
         int parameter = operand - (call.isStatic() ? 0 : 1);
-        String result =
-                call.isConstructor() ? call.owner() : internalNameOf(call.type().returnType());
-        return (parameter >= 0
-                        && internalNameOf(call.type().parameterType(parameter)).equals("java/lang/Object"))
-                || is(result, IS_TASK);
+        return parameter < 0 ? call.owner() : internalNameOf(call.type().parameterType(parameter));
     }
 
     private static String internalNameOf(ClassDesc type) {

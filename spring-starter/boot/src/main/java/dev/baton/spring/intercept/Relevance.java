@@ -45,6 +45,15 @@ final class Relevance {
         return methods.contains(method);
     }
 
+    /** Returns the relevant methods of nested classes that a virtual call can run. */
+    List<MethodBody> implementationsOf(Call call) {
+        return methods.stream()
+                .filter(method -> method.signature().equals(call.signature())
+                        && code.isNested(method.owner().getName().replace('.', '/'))
+                        && code.load(call.owner()).isAssignableFrom(method.owner()))
+                .toList();
+    }
+
     /** A constructor stands for all methods of its class. */
     boolean includes(Call call) {
         return call.isConstructor()

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,7 +40,8 @@ final class SelfInvocations {
     /** The method that each refused call runs, by the call's description. */
     private final SequencedMap<String, Method> refused = new TreeMap<>();
 
-    private boolean refusedHelper;
+    /** What some of the refused calls need in addition to the usual remedy. */
+    private final Set<String> advice = new TreeSet<>();
 
     private SelfInvocations(
             ConfigurableBeanFactory beans,
@@ -132,8 +134,22 @@ final class SelfInvocations {
             String call = method.owner().getSimpleName() + "." + method.name() + " calls "
                     + miss.target().getName();
             refused.put(call + ", which needs " + describe(miss.needed()) + ", but " + describe(miss), miss.target());
-            refusedHelper |= own == null && !method.is(AccessFlag.PUBLIC) && !method.is(AccessFlag.PRIVATE);
+            advice.add(adviceFor(method, miss));
         }
+    }
+
+    private String adviceFor(MethodBody entry, Miss miss) {
+        if (miss.ofSuper()) {
+            return " That reference cannot replace super, so keep the overridden method's lock and key, or move its work"
+                    + " into a protected method without the annotation.";
+        }
+        if (entry.name().equals("<init>") || entry.hasAnnotation("PostConstruct")) {
+            return " While the bean is created, that reference does not work, so make the call in an @EventListener for"
+                    + " ApplicationReadyEvent.";
+        }
+        return entry.is(AccessFlag.PUBLIC) || entry.is(AccessFlag.PRIVATE) || annotated.containsKey(entry.signature())
+                ? ""
+                : " If only methods with that lock use the caller, make it private, or give it the annotation too.";
     }
 
     private List<DeclaredLock> locksOf(@Nullable Method method, List<Value> operands) {
@@ -145,8 +161,7 @@ final class SelfInvocations {
                 || CompletionStage.class.isAssignableFrom(method.getReturnType());
     }
 
-    private @Nullable Miss examine(
-            MethodBody caller, Call call, MethodBody callee, List<Value> operands, HeldLocks held) {
+    private @Nullable Miss examine(Call call, MethodBody callee, List<Value> operands, HeldLocks held) {
         if (callee.is(AccessFlag.PRIVATE) || call.isConstructor()) {
             return null;
         }
@@ -158,21 +173,13 @@ final class SelfInvocations {
                         .findAny()
                         .orElse(null);
         List<DeclaredLock> needed = locksOf(target, operands);
-        // An override may choose a lock with another name, in place of that of the method it calls.
-        boolean replaced = !call.isVirtual()
-                && caller.name().replace("$suspendImpl", "").equals(callee.name())
-                && !held.locks().isEmpty()
-                && !sharesName(held.locks(), needed);
-        if (target == null || replaced) {
+        if (target == null) {
             return null;
         }
         HeldLocks left = isDeferred(target) && !held.waits() ? held.detach() : held;
-        return needed.stream().allMatch(lock -> lock.isAmong(left.locks())) ? null : new Miss(target, needed, left);
-    }
-
-    private static boolean sharesName(List<DeclaredLock> held, List<DeclaredLock> needed) {
-        return held.stream()
-                .anyMatch(one -> needed.stream().anyMatch(other -> one.name().equals(other.name())));
+        return needed.stream().allMatch(lock -> lock.isAmong(left.locks()))
+                ? null
+                : new Miss(target, needed, left, !call.isVirtual());
     }
 
     private static String describe(List<DeclaredLock> locks) {
@@ -186,8 +193,9 @@ final class SelfInvocations {
                     ? "that work can run on another thread or after the caller's lock is released"
                     : "it holds no such lock";
         }
-        return "it holds " + describe(held)
-                + (sharesName(held, miss.needed()) ? ", and the call's key is another one or is computed" : "");
+        boolean sameName = held.stream()
+                .anyMatch(one -> one.name().equals(miss.needed().getFirst().name()));
+        return "it holds " + describe(held) + (sameName ? ", and the call's key is another one or is computed" : "");
     }
 
     private String remedy() {
@@ -195,6 +203,6 @@ final class SelfInvocations {
                 + " the annotation. Otherwise, "
                 + (isLock() ? "add the key to the caller's keys if the name is the same, or " : "")
                 + "inject the bean into itself with @Lazy, and call that reference outside a transaction."
-                + (refusedHelper ? " If only methods with that lock use the caller, make it private." : "");
+                + String.join("", advice);
     }
 }

@@ -13,12 +13,17 @@ import dev.baton.spring.lock.LockTemplate;
 import jakarta.annotation.PostConstruct;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -247,6 +252,69 @@ class SelfInvocationsTest {
         }
     }
 
+    static class SuperWithOtherName extends Bank {
+        @Override
+        @ClusterLock(name = "savings", key = "#p1")
+        public void deposit(double amount, long id) {
+            super.deposit(amount, id);
+        }
+    }
+
+    static class CollectsItsWork extends Bank {
+        private final Map<Long, List<Runnable>> retries = new HashMap<>();
+
+        @ClusterLock(name = "account", key = "#p0")
+        public void work(long id) {
+            retries.computeIfAbsent(id, _ -> new ArrayList<>()).add(() -> deposit(1, id));
+        }
+    }
+
+    static class ReturnsItsWorkInAList extends Bank {
+        @ClusterLock(name = "account", key = "#p0")
+        public List<Runnable> work(long id) {
+            return List.of(() -> deposit(1, id));
+        }
+    }
+
+    static class ReturnsItsWorkInARecord extends Bank {
+        record Undo(Runnable action) {}
+
+        @ClusterLock(name = "account", key = "#p0")
+        public Undo work(long id) {
+            return new Undo(() -> deposit(-1, id));
+        }
+    }
+
+    static class ThroughAStrategy extends Bank {
+        enum Operation {
+            DEPOSIT {
+                @Override
+                void apply(Bank bank) {
+                    bank.deposit(1, 7);
+                }
+            };
+
+            abstract void apply(Bank bank);
+        }
+
+        public void work(Operation operation) {
+            operation.apply(this);
+        }
+    }
+
+    static class FallsBackToItself extends Bank {
+        public void work(Bank proxy) {
+            Optional.ofNullable(proxy).orElse(this).deposit(1, 7);
+        }
+    }
+
+    static class WhileItIsCreated extends Bank {
+        @PostConstruct
+        void work() {
+            deposit(1, 7);
+        }
+    }
+
     static class SuperWithOtherKey extends Bank {
         @Override
         public void deposit(double amount, long id) {
@@ -393,6 +461,12 @@ class SelfInvocationsTest {
         "Fluent, Fluent.work calls deposit",
         "ThroughAnInnerObject, ThroughAnInnerObject.work calls deposit",
         "DeeplyNested, DeeplyNested.work calls deposit",
+        "SuperWithOtherName, SuperWithOtherName.deposit calls deposit",
+        "CollectsItsWork, CollectsItsWork.work calls deposit",
+        "ReturnsItsWorkInAList, ReturnsItsWorkInAList.work calls deposit",
+        "ReturnsItsWorkInARecord, ReturnsItsWorkInARecord.work calls deposit",
+        "ThroughAStrategy, ThroughAStrategy.work calls deposit",
+        "FallsBackToItself, FallsBackToItself.work calls deposit",
         "InAField, InAField.work calls deposit",
         "InAStaticField, InAStaticField.work calls deposit",
         "ComputedKey, ComputedKey.work calls deposit",
@@ -424,6 +498,8 @@ class SelfInvocationsTest {
             OtherKey         | holds 'account' for #p0, and the call's key is another   | keys
             OnAVirtualThread | can run on another thread                                | @Lazy
             ProtectedHelper  | holds no such lock                                       | make it private
+            WhileItIsCreated | holds no such lock                                       | ApplicationReadyEvent
+            SuperWithOtherKey | the call's key is another                               | protected method
             """)
     void theRefusalNamesBothLocks(String type, String cause, String remedy) throws ClassNotFoundException {
         runner.withBean(Class.forName(getClass().getName() + "$" + type))
@@ -611,11 +687,35 @@ class SelfInvocationsTest {
         }
     }
 
-    static class OverridesWithItsOwnLock extends Bank {
-        @Override
-        @ClusterLock(name = "savings", key = "#p1")
-        public void deposit(double amount, long id) {
-            super.deposit(amount, id);
+    static class SameKeyInOtherWords extends Bank {
+        @ClusterLock(
+                name = "account",
+                keys = {"7", "'a-' + #p0"})
+        public void work(long id) {
+            deposit(1, 7);
+            close(id);
+        }
+
+        @ClusterLock(name = "account", key = "'a-'+#a0")
+        public void close(long id) {}
+    }
+
+    static class ReturnsWhatItsTasksReturn extends Bank {
+        private final Map<Long, Object> receipts = new HashMap<>();
+
+        @ClusterLock(name = "account", key = "#p0")
+        public List<Object> work(long id) {
+            List<Supplier<String>> steps = new ArrayList<>();
+            steps.add(() -> pay(id));
+            String last = Mono.fromCallable(() -> pay(id)).block();
+            receipts.put(id, last);
+            receipts.computeIfAbsent(id, _ -> pay(id));
+            return List.of(steps.stream().map(Supplier::get).toList(), steps.size(), last);
+        }
+
+        private String pay(long id) {
+            deposit(1, id);
+            return "paid";
         }
     }
 
@@ -660,7 +760,8 @@ class SelfInvocationsTest {
                 BesideAnExecutor.class,
                 ReturnsItsPublisher.class,
                 Recurses.class,
-                OverridesWithItsOwnLock.class,
+                SameKeyInOtherWords.class,
+                ReturnsWhatItsTasksReturn.class,
                 LocksWhatItInherits.class,
                 HandsItselfOver.class,
                 LibraryDefault.class,
