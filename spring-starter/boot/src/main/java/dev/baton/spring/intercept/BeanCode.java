@@ -27,6 +27,7 @@ import org.springframework.util.ClassUtils;
 /** The bytecode of a bean's class, its supertypes and their nested classes, which is read on demand. */
 final class BeanCode {
     private static final Logger LOG = LoggerFactory.getLogger(BeanCode.class);
+    private static final String INJECTION = "Autowired|Inject|Resource";
     private static final Members NONE = new Members(Map.of(), Map.of());
 
     private final Class<?> type;
@@ -82,6 +83,13 @@ final class BeanCode {
     /** Returns the fields that have been found to hold the bean, for the caller to add to. */
     Set<FieldModel> beanFields() {
         return beanFields;
+    }
+
+    /** Returns whether Spring overwrites a field's initial value, directly or through a setter. */
+    boolean isInjected(FieldModel field) {
+        String name = field.fieldName().stringValue();
+        return MethodBody.hasAnnotation(field, INJECTION)
+                || methods().anyMatch(setter -> setter.hasAnnotation(INJECTION) && setter.parameterStoredIn(name) > 0);
     }
 
     /** Returns what a class declares or inherits, as far as that is the bean's code. */

@@ -160,8 +160,7 @@ final class Frame {
             return read;
         }
         Value stored = operands.getLast();
-        // Spring overwrites the initial value of an injected field.
-        if (stored.mayBeBean() && field != null && !MethodBody.hasAnnotation(field, "Autowired|Inject|Resource")) {
+        if (stored.mayBeBean() && field != null && !code.isInjected(field)) {
             code.beanFields().add(field);
         }
         if (isStatic || holder.mayBeBean()) {

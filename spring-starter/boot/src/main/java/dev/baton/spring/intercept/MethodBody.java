@@ -149,7 +149,7 @@ final class MethodBody {
         return calls;
     }
 
-    /** Returns which of its parameters a constructor stores in a field, or -1. */
+    /** Returns which of its parameters a constructor or a setter stores in a field, or -1. */
     int parameterStoredIn(String field) {
         for (Step step : steps) {
             if (step.instruction() instanceof FieldInstruction store

@@ -614,8 +614,16 @@ class SelfInvocationsTest {
         @Lazy
         private OtherReceivers self = this; // for unit tests
 
+        private OtherReceivers bySetter = this;
+
+        @Autowired
+        void setSelf(@Lazy OtherReceivers proxy) {
+            bySetter = proxy;
+        }
+
         public void work(ObjectProvider<Bank> provider, UnaryOperator<Bank> wrapper) {
             self.deposit(1, 7);
+            bySetter.deposit(1, 7);
             ((Bank) AopContext.currentProxy()).deposit(1, 7);
             provider.getObject().deposit(1, 7);
             provider.ifAvailable(bank -> bank.deposit(1, 7));
