@@ -116,9 +116,10 @@ affinity: {}
 # Replaces the rule of zoneSpread.
 topologySpreadConstraints: []
 
-# How long a restarted member must be ready before a rollout continues. Clients and DNS caches catch up meanwhile.
-# Before Kubernetes 1.34, each member keeps running for this long after its pod is deleted instead, also in a drain.
-minReadySeconds: 10
+# How long a restarted member must be ready before a rollout continues. The default is 30 seconds, for which a JVM
+# caches the member's old address. Before Kubernetes 1.34, each member keeps running for this long after its pod is deleted
+# instead. That also delays a drain, so the default there is 10 seconds.
+minReadySeconds: null
 # How long a member may take to load its data.
 startupTimeoutSeconds: 600
 

@@ -101,7 +101,7 @@ annotations: {{- mergeOverwrite $main $root.Values.commonAnnotations $root.Value
   "admin.displayName" (printf "%s/%s" .Release.Namespace .Release.Name)
   "dataDir" "/var/lib/baton"
   "standaloneEnabled" false "quorumListenOnAllIPs" true
-  "membershipOwner" "helm" "moveLeaderOnStop" true "protectRoot" true
+  "membershipOwner" "helm" "joinUnlisted" true "moveLeaderOnStop" true "protectRoot" true
   "sessionSecretPath" "/etc/baton-auth/sessionSecret"
   "DigestAuthenticationProvider.superPasswordPath" "/etc/baton-auth/superPassword"
   "metricsProvider.className" "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider" -}}

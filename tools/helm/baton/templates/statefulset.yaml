@@ -1,6 +1,7 @@
 {{- /* Before 1.34, Kubernetes ignores minReadySeconds under the Parallel policy, so the next member waits before it stops. */}}
+{{- $timing := ternary dict (pick .Values "minReadySeconds") (kindIs "invalid" .Values.minReadySeconds) }}
 {{- $needsPause := and (semverCompare "<1.34.0-0" .Capabilities.KubeVersion.Version) (not .Values.maintenance) }}
-{{- $pause := ternary (int .Values.minReadySeconds) 0 $needsPause -}}
+{{- $pause := ternary (int (dig "minReadySeconds" 10 $timing)) 0 $needsPause -}}
 # Separate from the pod template, so that removing retired pods does not restart the members.
 apiVersion: v1
 kind: ConfigMap
@@ -18,7 +19,7 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
-  minReadySeconds: {{ .Values.minReadySeconds }}
+  minReadySeconds: {{ dig "minReadySeconds" 30 $timing }}
   # A rollback needs the volumes of the pods that an upgrade has removed.
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain

@@ -140,6 +140,13 @@ public final class OptionTable {
             "Ensembles: gives a copy of the data directory of another ensemble a new identity. The"
                     + " server entries then override the membership stored in the data. All members of the"
                     + " copy need the same name. A standalone server needs it to start with the data of a member.");
+    public static final ServerOption<Boolean> JOIN_UNLISTED = property(
+            "joinUnlisted",
+            "baton.joinUnlisted",
+            OptionType.flags(),
+            false,
+            "Ensembles: whether a server without data may join an ensemble whose members have no entry for it, and"
+                    + " receive all data. Set it only on a new member. reconfigEnabled=true allows that too.");
     public static final ServerOption<Boolean> FORCE_MEMBERS = property(
             "forceMembers",
             "baton.forceMembers",

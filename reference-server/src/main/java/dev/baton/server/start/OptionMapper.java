@@ -194,7 +194,8 @@ public final class OptionMapper {
                         options.get(OptionTable.INIT_LIMIT),
                         options.get(OptionTable.SYNC_LIMIT))
                 .withLeaderTimeoutNanos(TimeUnit.MILLISECONDS.toNanos(options.get(OptionTable.LEADER_TIMEOUT)))
-                .withObserverMasterPort(options.get(OptionTable.OBSERVER_MASTER_PORT));
+                .withObserverMasterPort(options.get(OptionTable.OBSERVER_MASTER_PORT))
+                .withJoinsUnlisted(options.get(OptionTable.JOIN_UNLISTED));
         config = config.withWindow(config.window().withBytesMax(memory(options).max(Share.RECENT_ENTRIES)));
         if (ChartMembership.applies(options)) {
             config = config.withElection(config.election().withEmptyStart(ElectionSettings.EmptyStart.ALL_VOTERS));

@@ -273,14 +273,16 @@ final class FollowingState implements RoleState {
 
     /**
      * Leaves an elected member that has since voted for a better candidate or begun another election. It keeps early
-     * learners waiting while it looks, and may need this member's vote.
+     * learners waiting while it looks, and may need this member's vote. Also leaves one that this member cannot connect
+     * to, once another voter has given up.
      */
     @Override
     public void onLookingPeer(long nowNanos, long peer, Vote vote) {
         boolean accepted = stage != Stage.CONNECTING && stage != Stage.INTRODUCED;
         // A winner that is still sending votes is not slow, so it gets no extra patience. It sees no quorum.
         boolean overdue = nowNanos - connectSince >= context.config.syncLimitNanos();
-        if (peer == leader && !accepted && (overdue || vote.supersedes(context.election.vote()))) {
+        boolean winnerGaveUp = peer == leader && !accepted && (overdue || vote.supersedes(context.election.vote()));
+        if (winnerGaveUp || (stage == Stage.CONNECTING && context.backoff.isDeserted(connectSince, peer, vote))) {
             // A late change of mind means that somebody has timed out. That leader must not win again.
             if (nowNanos - connectSince >= context.config.leaderTimeoutNanos()) {
                 context.backoff.passOver(leader);
@@ -393,6 +395,12 @@ final class FollowingState implements RoleState {
         }
         if (context.guard.mustNotFollow(ensemble)) {
             return leaveAndKeepData("ensemble " + ensemble);
+        }
+        if (context.lists.isUninvited(leader, info.activeConfig())) {
+            context.waits.onUninvited(leader);
+            context.backoff.backOffFrom(leader);
+            context.leave(TransitionReason.NOT_LISTED);
+            return true;
         }
         if (epoch < context.currentEpoch()) {
             // A quorum follows this leader, so a history that is ahead of the leader's cannot come from this ensemble.

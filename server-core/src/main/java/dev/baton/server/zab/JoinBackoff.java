@@ -1,6 +1,7 @@
 package dev.baton.server.zab;
 
 import dev.baton.server.zab.election.Election;
+import dev.baton.server.zab.election.Vote;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
@@ -10,6 +11,7 @@ import java.util.function.LongPredicate;
  *
  * <ul>
  *   <li>After a timeout, the next attempt gets twice as long, because the machines may just be slow.
+ *   <li>No member waits that long for a connection once another voter has given up on the winner.
  *   <li>A leader that could not be reached is passed over in the next election. It can be this member itself.
  *   <li>A leader that this member could not follow is retried with exponential backoff.
  * </ul>
@@ -23,6 +25,7 @@ final class JoinBackoff {
     private final ZabContext context;
     private final SortedSet<Long> passedOver = new TreeSet<>();
 
+    private long passedOverAt;
     private int timeouts;
     private long servingSince = Election.NEVER;
 
@@ -50,6 +53,11 @@ final class JoinBackoff {
             timeouts = Math.min(timeouts + 1, DOUBLINGS_MAX);
         }
         servingSince = Election.NEVER;
+        if (context.nowNanos() - passedOverAt >= config.doubtNanos()) {
+            // Another attempt has failed, and nobody was to blame. The voters may have gone to a member that this one
+            // passes over, and it could otherwise win or follow in vain for ever.
+            stopPassingOver();
+        }
     }
 
     private static boolean isTimeout(TransitionReason reason) {
@@ -88,6 +96,18 @@ final class JoinBackoff {
         return limitNanos > max >> timeouts ? max : limitNanos << timeouts;
     }
 
+    /**
+     * Returns whether this member should stop waiting for the connections of its election's winner, because they are
+     * overdue and a voter has moved on. That voter would otherwise wait for the most patient member. An Apache ZooKeeper
+     * member ignores elections until its own timeout, so a mixed ensemble gains nothing by leaving.
+     */
+    boolean isDeserted(long electedAt, long peer, Vote vote) {
+        return context.nowNanos() - electedAt >= context.config.doubtNanos()
+                && context.isVoter(peer)
+                && vote.supersedes(context.election.vote())
+                && !context.isMixed();
+    }
+
     /** Withholds this member's vote from an elected member. {@link LookingState} limits for how long. */
     void passOver(long leader) {
         if (!context.election.histories().votersWithLostData().isEmpty() && !suffice(voter -> voter != leader)) {
@@ -97,6 +117,7 @@ final class JoinBackoff {
         // If nobody came to this member, they may have been waiting for that one. Somebody must remain to be elected.
         passedOver.remove(context.self());
         passedOver.add(leader);
+        passedOverAt = context.nowNanos();
     }
 
     /** Returns whether the live voters that are not passed over are enough to elect a leader. */
@@ -112,7 +133,7 @@ final class JoinBackoff {
     }
 
     /**
-     * Makes all members electable again, because nobody else was elected or because the new leader has reached a quorum.
+     * Makes all members electable again, because nobody else could lead or because the new leader has reached a quorum.
      * If that leader still fails, a member that was passed over may be ahead of it, and the only one that can lead.
      */
     void stopPassingOver() {

@@ -6,6 +6,7 @@ import dev.baton.server.zab.broadcast.AckTracker;
 import dev.baton.server.zab.discovery.EpochAgreement;
 import dev.baton.server.zab.election.Election;
 import dev.baton.server.zab.election.PeerState;
+import dev.baton.server.zab.election.Vote;
 import dev.baton.server.zab.election.WaitReason;
 import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.InvariantViolationException;
@@ -40,6 +41,7 @@ final class LeadingState implements RoleState {
     private ZabPhase phase = ZabPhase.DISCOVERY;
     private long currentEpochToken;
     private @Nullable LearnerStream stream;
+    private long electedAt;
     private long timeoutAt = Election.NEVER;
     private long pingAt = Election.NEVER;
 
@@ -119,6 +121,7 @@ final class LeadingState implements RoleState {
             return;
         }
         context.role(PeerState.LEADING, ZabPhase.DISCOVERY, context.self(), 0, entryReason);
+        electedAt = nowNanos;
         extendDiscovery(nowNanos);
         List<PeerMessage.LearnerInfo> waiting = new ArrayList<>(context.earlyLearners.values());
         context.earlyLearners.clear();
@@ -178,6 +181,13 @@ final class LeadingState implements RoleState {
         boolean moved = move.onGone(peer, nowNanos);
         if (epoch() != 0 && (moved || !learners.isQuorum())) {
             leaveWithoutQuorum(TransitionReason.QUORUM_LOST);
+        }
+    }
+
+    @Override
+    public void onLookingPeer(long nowNanos, long peer, Vote vote) {
+        if (phase == ZabPhase.DISCOVERY && epoch() == 0 && context.backoff.isDeserted(electedAt, peer, vote)) {
+            context.leave(TransitionReason.NO_QUORUM_CAME);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.ZabConfig.Reconfiguration;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.identity.EnsembleRecord;
+import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
 import java.util.Objects;
@@ -240,6 +241,24 @@ final class MemberLists {
                             + ". Transactions that only other members have are now lost. Remove the option"
                             + " forceMembers once all members are serving.");
         }
+    }
+
+    /**
+     * Returns whether this member must stay out of a leader's ensemble, because it has never had data and no member lists
+     * it. It may be a test machine with a copied file. With reconfiguration, a member has to join before it is listed.
+     *
+     * @param activeText the leader's active list. Apache ZooKeeper sends its list only in its votes
+     */
+    boolean isUninvited(long leader, String activeText) {
+        if (!areStatic() || context.config.joinsUnlisted() || !context.history().equals(HistoryEnd.NONE)) {
+            return false;
+        }
+        EnsembleConfig ensemble = activeText.isEmpty() ? context.election.listOf(leader) : parse(activeText);
+        return ensemble != null
+                && Stream.concat(
+                                Stream.of(ensemble),
+                                ensemble.members().keySet().stream().map(context.election::listOf))
+                        .noneMatch(list -> list != null && list.members().containsKey(context.self()));
     }
 
     /** Returns whether the voters in this member's file differ from those in the active list. */

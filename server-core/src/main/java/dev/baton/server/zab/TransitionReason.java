@@ -29,6 +29,8 @@ public enum TransitionReason {
     LEARNER_AHEAD,
     /** This member has transactions that the leader lacks, and refuses to discard them. */
     DATA_KEPT,
+    /** This member has no data, and no member of the ensemble lists it. */
+    NOT_LISTED,
     /** This member's data differs from that of a quorum, so it needs a snapshot. */
     DATA_DIFFERS,
     /** This member lost its data, and has copied another voter's while waiting for a leader. */

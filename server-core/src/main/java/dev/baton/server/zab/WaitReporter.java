@@ -11,6 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,13 +42,10 @@ final class WaitReporter {
     /** The connected members whose last notification named another ensemble. */
     private final SortedSet<Long> foreign = new TreeSet<>();
 
-    /**
-     * The leader that this member refuses to follow because it would lose data, and a description of that leader's
-     * ensemble.
-     */
+    /** The leader that this member refuses to follow, and the explanation, which includes the time so far. */
     private long refusedLeader = ZabContext.NOBODY;
 
-    private String refusedEnsemble = "";
+    private Supplier<String> refusal = () -> "";
     private @Nullable WaitReason reason;
 
     /** When this member first started waiting after it last served. Failed elections in between do not reset it. */
@@ -142,10 +140,25 @@ final class WaitReporter {
 
     /** Reports that this member refuses to follow a leader, because it would lose data. */
     void onRefused(long leader, String ensemble) {
+        refuse(leader, () -> describeKeptData(ensemble));
+    }
+
+    /** Reports that this member refuses to follow a leader, because that leader's ensemble does not list it. */
+    void onUninvited(long leader) {
+        refuse(
+                leader,
+                () -> "stays out of the ensemble and takes none of its data: member " + leader
+                        + " leads an ensemble whose members have no entry server." + context.self()
+                        + ". If this server is meant to join it, set joinUnlisted=true in this server's file and"
+                        + " restart it. Otherwise, remove that ensemble's server entries from the file, and delete"
+                        + " this server's version-2 directory, which records them.");
+    }
+
+    private void refuse(long leader, Supplier<String> explanation) {
         refusedLeader = leader;
-        refusedEnsemble = ensemble;
+        refusal = explanation;
         beginWait();
-        context.guard.report(Severity.ERROR, "kept " + leader, "this member " + describeRefusal());
+        context.guard.report(Severity.ERROR, "refused to follow " + leader, "this member " + explanation.get());
     }
 
     /** Warns if a member has returned with less data than it had. */
@@ -205,7 +218,7 @@ final class WaitReporter {
     @Nullable
     Wait current(boolean looking) {
         if (refusedLeader != ZabContext.NOBODY) {
-            return new Wait(new TreeSet<>(List.of(refusedLeader)), describeRefusal());
+            return new Wait(new TreeSet<>(List.of(refusedLeader)), refusal.get());
         }
         if (reason != null && context.nowNanos() >= since + context.config.startWaitNanos()) {
             return new Wait(reason.awaited(), describe(reason));
@@ -219,8 +232,8 @@ final class WaitReporter {
         return null;
     }
 
-    private String describeRefusal() {
-        return "stays out of the ensemble and keeps its data: member " + refusedLeader + " leads " + refusedEnsemble
+    private String describeKeptData(String ensemble) {
+        return "stays out of the ensemble and keeps its data: member " + refusedLeader + " leads " + ensemble
                 + ", which lacks this member's transactions up to " + Zxid.format(context.log.last())
                 + " (ensemble " + context.guard.boundId() + "). This member has waited " + waitedSeconds()
                 + " s, and will wait indefinitely. To join and use the other members' data, stop this"

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param newEnsembleId the identity that this member, as leader, assigns to an ensemble that has none; 0 for none
  * @param isStandalone whether this is a standalone server, whose configuration has one voter without an address
  * @param observerMasterPort the port on which followers serve observers, or 0 if observers connect to the leader
+ * @param joinsUnlisted whether this member, while it has no data, may join an ensemble that does not list it
  * @param leaderPolicy {@link LeaderPolicy#DEFAULT}, except in the simulator
  */
 public record ZabConfig(
@@ -35,6 +36,7 @@ public record ZabConfig(
         long newEnsembleId,
         boolean isStandalone,
         int observerMasterPort,
+        boolean joinsUnlisted,
         LeaderPolicy leaderPolicy) {
     /**
      * How the ensemble configuration may change.
@@ -143,6 +145,7 @@ public record ZabConfig(
                 0,
                 false,
                 0,
+                false,
                 LeaderPolicy.DEFAULT);
     }
 
@@ -224,6 +227,10 @@ public record ZabConfig(
         return with(copy -> copy.observerMasterPort = port);
     }
 
+    public ZabConfig withJoinsUnlisted(boolean joins) {
+        return with(copy -> copy.joinsUnlisted = joins);
+    }
+
     public ZabConfig withLeaderPolicy(LeaderPolicy policy) {
         return with(copy -> copy.leaderPolicy = policy);
     }
@@ -243,6 +250,7 @@ public record ZabConfig(
                 copy.newEnsembleId,
                 copy.isStandalone,
                 copy.observerMasterPort,
+                copy.joinsUnlisted,
                 copy.leaderPolicy);
     }
 
@@ -261,6 +269,7 @@ public record ZabConfig(
         long newEnsembleId = newEnsembleId();
         boolean isStandalone = isStandalone();
         int observerMasterPort = observerMasterPort();
+        boolean joinsUnlisted = joinsUnlisted();
         LeaderPolicy leaderPolicy = leaderPolicy();
     }
 
@@ -293,6 +302,15 @@ public record ZabConfig(
 
     long leaderTimeoutNanos() {
         return Math.min(timing.leaderTimeoutNanos, syncLimitNanos());
+    }
+
+    /**
+     * Returns for how long the members try one outcome of an election while there are signs against it. This must be
+     * shorter than the syncLimit for which the others wait for a winner. Otherwise two voters that it needs can take turns,
+     * one waiting for it while the other passes it over.
+     */
+    long doubtNanos() {
+        return syncLimitNanos() / 2;
     }
 
     /**

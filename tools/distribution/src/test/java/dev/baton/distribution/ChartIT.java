@@ -209,18 +209,19 @@ class ChartIT {
 
     @ParameterizedTest
     @CsvSource({
-        "1.27.0,          minReadySeconds=10, 10",
-        "v1.33.4-eks-1ab, minReadySeconds=90, 90",
-        "1.33.4,          minReadySeconds=0,  0",
-        "1.33.4,          maintenance=true,   0",
-        "v1.34.0-gke.1,   minReadySeconds=10, 0"
+        "1.27.0,          maintenance=false,  10, 30",
+        "v1.33.4-eks-1ab, minReadySeconds=90, 90, 90",
+        "1.33.4,          minReadySeconds=0,  0,  0",
+        "1.33.4,          maintenance=true,   0,  30",
+        "v1.34.0-gke.1,   maintenance=false,  0,  30"
     })
-    void aMemberWaitsBeforeItStopsIfKubernetesDoesNotPause(String version, String value, int seconds)
+    void aMemberWaitsBeforeItStopsIfKubernetesDoesNotPause(String version, String value, int seconds, int readySeconds)
             throws IOException {
         String manifests = template(CHART, "defaults", "--kube-version", version, "--set", value)
                 .success();
         JsonNode set = find(parse(manifests), "StatefulSet", "baton");
         validate(set);
+        assertThat(set.at("/spec/minReadySeconds").asInt()).isEqualTo(readySeconds);
         JsonNode pod = set.at("/spec/template/spec");
         assertThat(pod.at("/containers/0/lifecycle/preStop/exec/command/1").asInt())
                 .isEqualTo(seconds);

@@ -88,6 +88,7 @@ final class BackupObserver implements AutoCloseable {
             ServerOptions options = ConfigLoader.load(config, MemberSettings.forObserver(memberConfig), false)
                     .options()
                     .with(OptionTable.CLIENT_PORT_ADDRESS, "127.0.0.1")
+                    .with(OptionTable.JOIN_UNLISTED, true)
                     .with(OptionTable.PURGE_INTERVAL, PURGE_INTERVAL)
                     .withClientPort(0);
             return new BackupObserver(BatonServer.start(options));

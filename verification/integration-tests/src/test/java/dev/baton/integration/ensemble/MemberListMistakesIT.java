@@ -2,6 +2,7 @@ package dev.baton.integration.ensemble;
 
 import static dev.baton.testing.harness.EnsembleUnderTest.Part.BATON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.baton.integration.harness.Terminal;
 import dev.baton.testing.harness.EnsembleUnderTest;
@@ -43,6 +44,36 @@ class MemberListMistakesIT {
             ensemble.member(1).awaitEnd(LIMIT);
             assertThat(ensemble.member(1).log())
                     .contains("belongs to an ensemble with the members", other, "ensembleName");
+        }
+    }
+
+    /** The second half follows the guide for changing the lists in the files. */
+    @ParameterizedTest
+    @EnumSource(
+            value = Part.class,
+            names = {"APACHE", "BATON"})
+    void anUnlistedServerJoinsOnlyWithTheOptionThatItNames(Part members) {
+        try (EnsembleUnderTest ensemble = EnsembleUnderTest.of(members, members).start()) {
+            ensemble.add(BATON);
+            ensemble.member(3).spawn();
+            await("the refusal")
+                    .atMost(LIMIT)
+                    .until(() -> ensemble.member(3).log().contains("set joinUnlisted=true"));
+            assertThat(ensemble.mode(3)).isEmpty();
+
+            ensemble.member(3).stop();
+            ensemble.configure(3, settings -> settings.withConfig("joinUnlisted", "true"));
+            ensemble.restart(3);
+            if (members == BATON) {
+                for (int id : List.of(1, 2)) {
+                    ensemble.member(id).stop();
+                    ensemble.list(id, List.of(1, 2, 3));
+                    ensemble.restart(id);
+                }
+                // The other two are a quorum only if the new member votes.
+                ensemble.kill(1);
+                ensemble.awaitServing();
+            }
         }
     }
 

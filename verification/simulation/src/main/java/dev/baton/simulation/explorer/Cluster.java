@@ -1,5 +1,8 @@
 package dev.baton.simulation.explorer;
 
+import static dev.baton.server.zab.PeerConnectionType.ELECTION;
+import static dev.baton.server.zab.PeerConnectionType.QUORUM;
+
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.txn.ErrorTxn;
@@ -29,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /** The machines of a schedule and the links between them. Each step is one event, drawn from all that are possible. */
 final class Cluster {
     static final int MACHINES = 5;
-    static final long TICK_NANOS = 2 * SimContext.SECOND;
-    static final int SYNC_LIMIT = 5;
+    private static final long TICK_NANOS = 2 * SimContext.SECOND;
+    private static final int SYNC_LIMIT = 5;
 
     /** So large that any wait for this limit fails the check for progress. */
     private static final int INIT_LIMIT = 1_000;
@@ -41,6 +44,7 @@ final class Cluster {
 
     final HistoryChecker history;
     final boolean byFiles;
+    final Firewall firewall = new Firewall();
     private final SimContext context;
     private final SeededRandom random;
     private final List<Member> members = new ArrayList<>();
@@ -97,10 +101,12 @@ final class Cluster {
         if (file == null || member.isUp()) {
             return;
         }
-        ZabConfig config = ZabConfig.of(member.id, file, TICK_NANOS, INIT_LIMIT, SYNC_LIMIT)
-                .withWindow(window)
-                .withNewEnsembleId(random.between(1, 1 << 30));
-        member.start(config, byFiles);
+        member.start(
+                configOf(member.id, file).withWindow(window).withNewEnsembleId(random.between(1, 1 << 30)), byFiles);
+    }
+
+    static ZabConfig configOf(long member, EnsembleConfig file) {
+        return ZabConfig.of(member, file, TICK_NANOS, INIT_LIMIT, SYNC_LIMIT).withJoinsUnlisted(true);
     }
 
     /** Proposes an ordinary write, and returns its zxid. */
@@ -181,21 +187,22 @@ final class Cluster {
         }
         for (Endpoint endpoint : member.endpoints) {
             boolean held = stalled[endpoint.peer()][member.id]
-                    || endpoint.type == PeerConnectionType.ELECTION && votesStalled[endpoint.peer()][member.id];
-            if (!endpoint.input.isEmpty() && !held) {
+                    || endpoint.type == ELECTION && votesStalled[endpoint.peer()][member.id];
+            if (!endpoint.input.isEmpty() && !held && firewall.delivers(endpoint.route)) {
                 possible.add(() -> member.receive(endpoint));
             }
         }
         if (hasOutcome(member)) {
-            possible.add(() -> member.completeDial(
-                    member(Objects.requireNonNull(member.dial()).peer())));
+            Member peer = member(Objects.requireNonNull(member.dial()).peer());
+            possible.add(() -> member.completeDial(peer, peer.isUp() && admits(member, peer, QUORUM)));
         }
         for (Member peer : members) {
             if (peer.isUp()
                     && peer != member
                     && !member.hasElectionConnection(peer.id)
                     && member.lists(peer.id)
-                    && areLinked(member, peer)) {
+                    && areLinked(member, peer)
+                    && admits(member, peer, ELECTION)) {
                 possible.add(() -> member.openElectionConnection(peer));
             }
         }
@@ -209,7 +216,12 @@ final class Cluster {
         }
         Member peer = member(dial.peer());
         boolean timedOut = context.now() >= dial.sinceNanos() + CONNECT_TIMEOUT_NANOS;
-        return !dial.hasAddress() || (peer.isPoweredOff() ? timedOut : areLinked(member, peer));
+        boolean hangs = peer.isPoweredOff() || !admits(member, peer, QUORUM);
+        return !dial.hasAddress() || (hangs ? timedOut : areLinked(member, peer));
+    }
+
+    private boolean admits(Member dialer, Member listener, PeerConnectionType port) {
+        return firewall.admits(new Firewall.Route(dialer.id, listener.id, port));
     }
 
     private boolean areLinked(Member one, Member other) {

@@ -20,6 +20,7 @@ final class Endpoint {
 
     final Member owner;
     final PeerConnectionType type;
+    final Firewall.Route route;
     final Endpoint other;
     final ArrayDeque<Packet> input = new ArrayDeque<>();
 
@@ -32,16 +33,18 @@ final class Endpoint {
     @Nullable
     Notification lastVote;
 
-    /** Creates both ends of a connection. */
+    /** Creates both ends of a connection that the owner opens. */
     Endpoint(Member owner, Member peer, PeerConnectionType type) {
         this.owner = owner;
         this.type = type;
+        this.route = new Firewall.Route(owner.id, peer.id, type);
         this.other = new Endpoint(peer, this);
     }
 
     private Endpoint(Member owner, Endpoint other) {
         this.owner = owner;
         this.type = other.type;
+        this.route = other.route;
         this.other = other;
     }
 

@@ -65,6 +65,7 @@ final class Member {
     private @Nullable Dial dial;
     private RoleChange role = RoleChange.START;
     private long receivedChain = ChainedLog.UNKNOWN;
+    private long chosenWinner = RoleChange.NO_LEADER;
     private boolean poweredOff;
 
     Member(int id, SimContext context, HistoryChecker history) {
@@ -91,6 +92,13 @@ final class Member {
     /** Returns whether this member has been elected, whether or not a quorum follows it yet. */
     boolean isElected() {
         return isUp() && role.role() == PeerState.LEADING;
+    }
+
+    /** Returns the winner that this member has just begun to join, or -1. The next call returns -1. */
+    long takeChosenWinner() {
+        long winner = chosenWinner;
+        chosenWinner = RoleChange.NO_LEADER;
+        return winner;
     }
 
     ZabMachine zab() {
@@ -229,11 +237,11 @@ final class Member {
         return type == QUORUM ? quorumConnections : electionConnections;
     }
 
-    /** Ends the current attempt to open a quorum connection. It fails if the peer is down or its address unknown. */
-    void completeDial(Member peer) {
+    /** Ends the current attempt to open a quorum connection. It fails if it gets no answer or has no address. */
+    void completeDial(Member peer, boolean answered) {
         boolean hasAddress = Objects.requireNonNull(dial).hasAddress();
         dial = null;
-        if (peer.isUp() && hasAddress) {
+        if (answered && hasAddress) {
             // The peer learns of the connection from its first packet.
             register(connect(peer, QUORUM));
         } else {
@@ -324,6 +332,9 @@ final class Member {
         for (RoleChange change = core.pollRoleChange(); change != null; change = core.pollRoleChange()) {
             checkReason(change.reason());
             role = change;
+            if (change.reason() == TransitionReason.ELECTED) {
+                chosenWinner = change.leader();
+            }
             if (isElected() && isServing()) {
                 led = true;
                 history.onEstablished(id, change.epoch(), disk);

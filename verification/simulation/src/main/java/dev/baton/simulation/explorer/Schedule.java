@@ -2,30 +2,36 @@ package dev.baton.simulation.explorer;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.QuorumVerifier;
+import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.check.HistoryChecker;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.context.ViolationError;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * One run of the explorer. An ensemble starts, and suffers random faults while an operator changes its members. The last
- * fault is never healed: some members stay down, and the others must go on without them.
+ * fault is never healed: some members stay down, and the others must go on without them. Some schedules then have more
+ * faults, and end with one member that stays partly reachable.
  */
 public final class Schedule {
     private static final int STEPS_MAX = 1_500;
     private static final int CRASHES_MAX = 5;
     private static final int CHANGES_MAX = 5;
-    private static final long OUTAGE_NANOS_MAX = 4 * Cluster.SYNC_LIMIT * Cluster.TICK_NANOS;
+    private static final int FIREWALL_ONE_IN = 4;
 
     private final SimContext context;
     private final SeededRandom random;
     private final EnsembleConfig first;
     private final Cluster cluster;
     private final ListChanges operator;
+    private final long syncLimitNanos;
+    private final long patienceNanos;
+    private final long outageNanosMax;
 
     public Schedule(SimContext context) {
         this.context = context;
@@ -34,6 +40,10 @@ public final class Schedule {
         first = ListChanges.listOf(LongStream.rangeClosed(1, voters).boxed().toList());
         cluster = new Cluster(context, first, random.oneIn(2));
         operator = new ListChanges(cluster, random, first, random.oneIn(4) ? 0 : random.between(1, CHANGES_MAX));
+        ZabConfig config = Cluster.configOf(1, first);
+        syncLimitNanos = config.syncLimitNanos();
+        patienceNanos = config.stepLimitNanosMax();
+        outageNanosMax = patienceNanos + 2 * syncLimitNanos;
     }
 
     /** Returns the number of steps so far. */
@@ -55,11 +65,32 @@ public final class Schedule {
             cluster.member(voter).writeFile(first);
             cluster.start(cluster.member(voter));
         }
-        awaitWrite();
+        awaitWrite(outageNanosMax);
         injectFaults();
-        leaveSomeDown();
-        awaitWrite();
+        leaveSomeDown(_ -> true);
+        awaitWrite(outageNanosMax);
         awaitVoters();
+        if (random.oneIn(FIREWALL_ONE_IN)) {
+            injectFaults();
+            leaveOnePartlyReachable();
+        }
+    }
+
+    /** Ends the faults, except that a firewall surrounds one member that the others can do without, if there is one. */
+    private void leaveOnePartlyReachable() {
+        Member behind = victim();
+        if (leaveSomeDown(member -> member != behind) && behind.isUp()) {
+            cluster.firewall.surround(behind.id, random);
+            context.print("", "drops " + cluster.firewall);
+            awaitWrite(outageNanosMax + patienceNanos);
+            // The firewall may do no harm until the next election, so force one.
+            Member leader = cluster.leader();
+            if (leader != null) {
+                leader.crash(random.oneIn(2), random);
+                cluster.start(leader);
+                awaitWrite(outageNanosMax + patienceNanos);
+            }
+        }
     }
 
     private void injectFaults() {
@@ -108,8 +139,13 @@ public final class Schedule {
         return random.of(!elected.isEmpty() && random.oneIn(2) ? elected : cluster.members());
     }
 
-    /** Ends the faults, except that some members stay down. The others are a quorum of every list in force. */
-    private void leaveSomeDown() {
+    /**
+     * Ends the faults, except that some members stay down.
+     *
+     * @param counts the members that may make up a quorum
+     * @return whether those that run are a quorum of every list in force
+     */
+    private boolean leaveSomeDown(Predicate<Member> counts) {
         context.print("", "the last fault");
         for (int crashes = random.between(0, 2); crashes > 0; crashes--) {
             victim().crash(random.oneIn(2), random);
@@ -117,30 +153,32 @@ public final class Schedule {
         cluster.heal();
         List<Member> down = new ArrayList<>(cluster.members());
         down.removeIf(Member::isUp);
-        while (!down.isEmpty() && (!haveQuorums() || random.oneIn(4))) {
+        while (!down.isEmpty() && (!haveQuorums(counts) || random.oneIn(4))) {
             operator.start(down.remove(random.nextInt(down.size())));
         }
+        return haveQuorums(counts);
     }
 
     /**
      * Returns whether the running members are a quorum of the lists in force: the last one that they know to be
      * committed, all later ones, and those in their files if the members change through files.
      */
-    private boolean haveQuorums() {
+    private boolean haveQuorums(Predicate<Member> counts) {
         List<Member> up = cluster.members().stream().filter(Member::isUp).toList();
         long known = up.stream()
+                .filter(counts)
                 .mapToLong(member -> member.zab().ensembleConfig().version())
                 .max()
                 .orElse(0);
         Stream<EnsembleConfig> files = up.stream().map(Member::file).filter(file -> cluster.byFiles);
         return Stream.concat(cluster.history.listsFrom(known).stream(), files)
                 .allMatch(list -> QuorumVerifier.of(list)
-                        .isQuorum(id -> cluster.member(id).isUp()));
+                        .isQuorum(id -> cluster.member(id).isUp() && counts.test(cluster.member(id))));
     }
 
     /** Checks that every running voter joins the leader in time (rule I20). */
     private void awaitVoters() {
-        long deadline = context.now() + OUTAGE_NANOS_MAX;
+        long deadline = context.now() + outageNanosMax;
         while (cluster.history.quorum().voters().stream()
                 .map(cluster::member)
                 .anyMatch(voter -> voter.isUp() && !voter.isServing())) {
@@ -149,17 +187,33 @@ public final class Schedule {
         }
     }
 
+    /** Checks that no member elects one that has been down since the last fault, once its votes have expired (rule I22). */
+    private void checkWinners(long sinceFaultNanos) {
+        for (Member member : cluster.members()) {
+            long winner = member.takeChosenWinner();
+            ViolationError.unless(
+                    winner < 0
+                            || sinceFaultNanos < syncLimitNanos
+                            || cluster.member(winner).isUp(),
+                    "I22",
+                    "member %s has elected member %s, which has been down for %s ms",
+                    member.id,
+                    winner,
+                    sinceFaultNanos / SimContext.MILLI);
+        }
+    }
+
     /** Checks that the running members commit a new write in time (rule I20). */
-    private void awaitWrite() {
-        long deadline = context.now() + OUTAGE_NANOS_MAX;
+    private void awaitWrite(long limitNanos) {
+        long since = context.now();
         long proposedIn = -1;
         long zxid = Long.MAX_VALUE;
         while (cluster.history.lastZxid() < zxid) {
             ViolationError.unless(
-                    context.now() <= deadline,
+                    context.now() - since <= limitNanos,
                     "I20",
                     "no write was committed for %s ms: %s",
-                    OUTAGE_NANOS_MAX / SimContext.MILLI,
+                    limitNanos / SimContext.MILLI,
                     cluster.members());
             Member leader = cluster.leader();
             if (leader != null && leader.epoch() != proposedIn) {
@@ -167,6 +221,7 @@ public final class Schedule {
                 zxid = cluster.write(leader);
             }
             cluster.step(SimContext.SECOND);
+            checkWinners(context.now() - since);
         }
     }
 }

@@ -16,10 +16,18 @@ import java.util.stream.Stream;
  * @param title short description of the bug
  * @param breaks the guarantee that the bug breaks
  * @param mode the simulator mode that finds the bug; {@code baton} unless the file specifies another
+ * @param firstSeed where the search begins; 1 unless few seeds find the bug
  * @param file the source file, relative to the repository
  */
 public record Mutation(
-        String name, String title, String breaks, String mode, String file, String oldText, String newText) {
+        String name,
+        String title,
+        String breaks,
+        String mode,
+        String firstSeed,
+        String file,
+        String oldText,
+        String newText) {
     private static final String ENDING = ".mutation";
     private static final String OLD = "--- old\n";
     private static final String NEW = "--- new\n";
@@ -54,6 +62,7 @@ public record Mutation(
                 field(name, head, "title"),
                 field(name, head, "breaks"),
                 head.contains("\nmode: ") ? field(name, head, "mode") : "baton",
+                head.contains("\nfirst seed: ") ? field(name, head, "first seed") : "1",
                 field(name, head, "file"),
                 text.substring(oldAt + OLD.length(), newAt),
                 text.substring(newAt + NEW.length()));

@@ -78,7 +78,8 @@ public final class MutationMain {
         try {
             Path classes = compile(mutation, repository, classPath, work);
             Path output = work.resolve("output");
-            Outcome outcome = run(mutation, classes + File.pathSeparator + classPath, "1", "1000000", output);
+            Outcome outcome =
+                    run(mutation, classes + File.pathSeparator + classPath, mutation.firstSeed(), "1000000", output);
             if (outcome.found()
                     && run(mutation, classPath, outcome.seed(), "1", output).found()) {
                 return new Outcome(

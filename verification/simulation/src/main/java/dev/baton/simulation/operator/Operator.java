@@ -322,7 +322,7 @@ public final class Operator {
 
     private void configure(long member, Collection<Long> voters) {
         ServerConfig config = configs.get((int) member - 1);
-        ZabConfig zab = Objects.requireNonNull(config.ensemble());
+        ZabConfig zab = Objects.requireNonNull(config.ensemble()).withJoinsUnlisted(true);
         machine(member)
                 .configure(
                         voters.size() == 1

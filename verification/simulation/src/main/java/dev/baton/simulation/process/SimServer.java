@@ -108,6 +108,7 @@ public final class SimServer implements SocketOwner {
     private boolean damagesTree;
     private boolean damagesSnapshots;
     private boolean divergenceExpected;
+    private @Nullable String expectedError;
     private boolean largeDiffsAllowed;
 
     /** @param diskLatencyMaxNanos longest latency of a healthy disk */
@@ -317,6 +318,11 @@ public final class SimServer implements SocketOwner {
     /** Damages each snapshot that this member installs until its next start, as a sender with faulty memory does. */
     public void damageSnapshots() {
         damagesSnapshots = true;
+    }
+
+    /** Lets this member report errors that begin with the given text. */
+    public void expectError(String start) {
+        expectedError = start;
     }
 
     /** Sets whether some member has a damaged tree. Only then may digests differ. */
@@ -720,6 +726,7 @@ public final class SimServer implements SocketOwner {
                     severity != Severity.ERROR
                             || cluster.hasHostileMember()
                             || cluster.mayHaveForked()
+                            || expectedError != null && text.startsWith(expectedError)
                             || divergenceExpected && text.startsWith("the data of member"),
                     "ERROR",
                     "member %s reports: %s",

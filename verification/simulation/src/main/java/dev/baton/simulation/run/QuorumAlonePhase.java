@@ -59,6 +59,7 @@ final class QuorumAlonePhase {
         }
     }
 
+    /** Less than rule I20 allows, because the waits that need the longest patience are counted separately. */
     private static final int OUTAGE_TICKS_MAX = 4 * SimOptions.SYNC_LIMIT;
 
     /**

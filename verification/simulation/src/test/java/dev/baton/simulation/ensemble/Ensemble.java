@@ -155,8 +155,13 @@ final class Ensemble implements SimCluster {
 
     /** Writes another member list to the configuration file of a stopped member. */
     void editConfigFile(SimServer server, EnsembleConfig list) {
+        editZab(server, zab -> zab.withEnsembleConfig(list));
+    }
+
+    /** Changes the initial ZAB settings of a stopped member. */
+    void editZab(SimServer server, UnaryOperator<ZabConfig> edit) {
         ServerConfig config = configs.get(server.address() - 1);
-        server.configure(config.withEnsemble(config.ensemble().withEnsembleConfig(list)));
+        server.configure(config.withEnsemble(edit.apply(config.ensemble())));
     }
 
     /** Gives a stopped member a new seed, as a real restart would. A new ensemble then gets a different identity. */

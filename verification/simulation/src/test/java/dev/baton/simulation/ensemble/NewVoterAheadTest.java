@@ -26,7 +26,8 @@ class NewVoterAheadTest {
     @ParameterizedTest(name = "{0} of 2 followers list it, and its own entry has the host {1}")
     @CsvSource({"2, host4", "1, host4", "1, 0.0.0.0"})
     void aVoterThatIsAddedToTheFilesLeads(int informed, String ownHost) {
-        Ensemble ensemble = Ensemble.started(1, 3, 0);
+        Ensemble ensemble = Ensemble.started(
+                1, 3, 0, config -> config.withEnsemble(config.ensemble().withJoinsUnlisted(true)));
         SimServer leader = ensemble.leader();
         // The better candidate comes first. With the old file, it would simply be elected under the old list.
         List<SimServer> followers = List.of(ensemble.follower(1), ensemble.follower(0));
