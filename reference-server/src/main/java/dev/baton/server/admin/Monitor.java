@@ -237,6 +237,7 @@ final class Monitor {
                         own.add(Metric.summary("ack_latency", times).labeled("key", Long.toString(voter))));
         own.add(Metric.gauge("baton_info", 1).labeled("version", context.info().version()));
         own.add(Metric.gauge("baton_ready", ensemble.isReady() ? 1 : 0));
+        own.add(Metric.gauge("baton_netty_direct_memory_bytes", context.info().directMemoryBytes()));
         own.addAll(HealthCommands.metrics(context.view()));
         own.addAll(LimitCommands.metrics(context.view().limits()));
         own.addAll(TrendCommands.metrics(context.view().trends().last()));

@@ -47,6 +47,9 @@ public interface ServerInfo {
     /** Returns the client port counters since startup. */
     ConnectionTotals connectionTotals();
 
+    /** Returns the bytes that network buffers take outside the heap. */
+    long directMemoryBytes();
+
     /** Returns the fsync latencies of the transaction log. */
     Summary logSyncTimes();
 

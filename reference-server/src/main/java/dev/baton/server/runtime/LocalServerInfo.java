@@ -17,6 +17,7 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.file.FileStorage;
 import dev.baton.server.monitoring.ServerEvents;
+import dev.baton.server.net.DirectMemory;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.net.client.ClientAcceptor;
 import dev.baton.server.net.http.AdminHttpServer;
@@ -247,6 +248,11 @@ public final class LocalServerInfo implements ServerInfo {
     public ConnectionTotals connectionTotals() {
         ClientAcceptor clients = acceptor;
         return clients == null ? ConnectionTotals.NONE : clients.totals();
+    }
+
+    @Override
+    public long directMemoryBytes() {
+        return DirectMemory.usedBytes();
     }
 
     @Override

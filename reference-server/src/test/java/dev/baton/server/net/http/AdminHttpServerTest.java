@@ -17,6 +17,8 @@ import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.SetAcl;
 import dev.baton.wire.op.SetWatches;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -96,6 +98,21 @@ class AdminHttpServerTest {
             assertThat(HttpCalls.get(metricsPort, "/health/" + check).status())
                     .as(check)
                     .isEqualTo(OK);
+        }
+    }
+
+    /** The JVM's own metrics of direct buffers do not see this memory. */
+    @Test
+    void theMetricsCountTheMemoryOfNetworkBuffers() throws IOException {
+        ByteBuf buffer = PooledByteBufAllocator.DEFAULT.directBuffer(3 << 20);
+        try {
+            assertThat(HttpCalls.get(port, "/metrics").body().lines())
+                    .filteredOn(line -> line.startsWith("baton_netty_direct_memory_bytes "))
+                    .map(line -> Double.valueOf(line.substring(line.indexOf(' '))))
+                    .singleElement()
+                    .matches(bytes -> bytes >= buffer.capacity());
+        } finally {
+            buffer.release();
         }
     }
 
