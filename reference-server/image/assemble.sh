@@ -8,7 +8,7 @@ home=/apache-zookeeper-baton
 
 # Small base images have a busybox, but no links for all of its commands.
 if [ -x /bin/busybox ]; then
-    for tool in awk chmod chown cut dirname expr hostname readlink sed seq sort tee touch whoami; do
+    for tool in awk chmod chown cut dirname expr hostname od readlink sed seq sort tee touch whoami; do
         case "$(command -v $tool)" in /*) ;; *) /bin/busybox ln -sf /bin/busybox $home/bin/$tool ;; esac
     done
 fi

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Random;
@@ -50,12 +49,12 @@ public final class SessionExpiry {
         return password;
     }
 
-    /** Returns a session's password on Baton servers with the given {@code sessionSecret}. */
+    /** Returns a session's password on Baton servers with the given secret. */
     @CheckReturnValue
-    public static byte[] password(long sessionId, String sessionSecret) {
+    public static byte[] password(long sessionId, byte[] secret) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(sessionSecret.getBytes(StandardCharsets.UTF_8), mac.getAlgorithm()));
+            mac.init(new SecretKeySpec(secret, mac.getAlgorithm()));
             byte[] id = ByteBuffer.allocate(Long.BYTES).putLong(sessionId).array();
             return Arrays.copyOf(mac.doFinal(id), PASSWORD_BYTES);
         } catch (GeneralSecurityException e) {

@@ -8,6 +8,7 @@ import dev.baton.client.CreateOptions;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.data.CreateMode;
 import dev.baton.server.options.OptionTable;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -56,7 +57,9 @@ class SessionExpiryTest {
             victim.addConnectionStateListener(change -> states.add(change.state()));
             victim.create("/e", null, CreateOptions.of(CreateMode.EPHEMERAL));
             long id = victim.sessionId();
-            byte[] password = secret == null ? SessionExpiry.password(id) : SessionExpiry.password(id, secret);
+            byte[] password = secret == null
+                    ? SessionExpiry.password(id)
+                    : SessionExpiry.password(id, secret.getBytes(StandardCharsets.UTF_8));
 
             assertThat(SessionExpiry.expire(through, id, password)).isTrue();
 

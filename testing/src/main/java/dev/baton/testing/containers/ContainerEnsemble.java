@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.internal.Durations;
 import dev.baton.server.DataDirectories;
 import dev.baton.testing.EnsembleProxy.Port;
-import dev.baton.testing.SessionExpiry;
 import dev.baton.testing.TestEnsemble;
 import dev.baton.testing.TestMember;
 import java.time.Duration;
@@ -297,7 +296,7 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
 
     @Override
     public boolean expireSession(long sessionId) {
-        return SessionExpiry.expire(leader().connectString(), sessionId, SessionExpiry.password(sessionId));
+        return members.get(leader().id() - 1).container().expireSession(sessionId);
     }
 
     @Override

@@ -39,7 +39,6 @@ final class ProxyContainer extends GenericContainer<ProxyContainer> {
             "java",
             "-Xmx64m",
             "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
             "-Dsun.net.inetaddr.ttl=0",
             "-Dsun.net.inetaddr.negative.ttl=0");
 

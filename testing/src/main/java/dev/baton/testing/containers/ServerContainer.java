@@ -26,8 +26,11 @@ public abstract class ServerContainer<SELF extends ServerContainer<SELF>> extend
     static final String EXTRA_OPTIONS = "ZOO_CFG_EXTRA";
     private static final int STOP_SECONDS_MAX = 30;
 
-    /** JVM flags that reduce JIT compilation, because a test server runs only briefly. */
-    private static final String QUICK_START = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
+    /**
+     * Reduces JIT compilation, because a test server runs only briefly. A collector here would conflict with one in
+     * {@code JVMFLAGS} or {@code JAVA_TOOL_OPTIONS}.
+     */
+    private static final String QUICK_START = "-XX:TieredStopAtLevel=1";
 
     private final FreePorts hostPorts = new FreePorts();
 
@@ -160,6 +163,11 @@ public abstract class ServerContainer<SELF extends ServerContainer<SELF>> extend
     /** Queries the server's state. */
     SrvrAnswer srvr() throws IOException {
         return SrvrAnswer.of(getHost(), getMappedPort(CLIENT_PORT));
+    }
+
+    /** Expires a session through this server, and returns whether it existed. */
+    final boolean expireSession(long sessionId) {
+        return new ContainerSessions(words -> execInContainer(words).getStdout()).expire(getConnectString(), sessionId);
     }
 
     /** Returns this container as an ensemble with one member. Closing the ensemble deletes the container. */

@@ -1,6 +1,5 @@
 package dev.baton.testing.containers;
 
-import dev.baton.testing.SessionExpiry;
 import dev.baton.testing.TestEnsemble;
 import dev.baton.testing.TestMember;
 import java.util.List;
@@ -57,7 +56,7 @@ final class StandaloneServer implements TestEnsemble, TestMember {
 
     @Override
     public boolean expireSession(long sessionId) {
-        return SessionExpiry.expire(connectString(), sessionId, SessionExpiry.password(sessionId));
+        return container.expireSession(sessionId);
     }
 
     @Override

@@ -69,6 +69,18 @@ abstract class ContainerSuite {
     }
 
     @Test
+    void expiresASession() throws Exception {
+        try (BatonClient owner = connect();
+                BatonClient other = connect()) {
+            owner.create("/expired", null, CreateOptions.of(CreateMode.EPHEMERAL));
+
+            assertThat(container.asEnsemble().expireSession(owner)).isTrue();
+
+            assertThat(other.exists("/expired")).isEmpty();
+        }
+    }
+
+    @Test
     void servesAClient() throws Exception {
         try (BatonClient client = connect()) {
             CompletableFuture<WatchedEvent> event = new CompletableFuture<>();

@@ -226,6 +226,19 @@ class EnsembleFaultsIT {
 
     @Test
     void expiredSessionsLoseTheirEphemeralZnodes() {
+        expiresASession(servers);
+    }
+
+    @Test
+    void sessionsExpireInAnEnsembleWithASecret() {
+        try (BatonEnsemble keyed =
+                new BatonEnsemble().withMembers(2).withOption("sessionSecret", "a-secret-of-this-test")) {
+            keyed.start();
+            expiresASession(keyed);
+        }
+    }
+
+    private void expiresASession(BatonEnsemble servers) {
         try (BatonClient owner = connect(servers.connectString());
                 BatonClient other = connect(servers.connectString())) {
             owner.create("/ephemeral", null, CreateOptions.of(CreateMode.EPHEMERAL));
