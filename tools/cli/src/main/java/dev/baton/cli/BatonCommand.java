@@ -128,6 +128,10 @@ public final class BatonCommand implements AutoCloseable {
         this.connection = new Connection(access, output);
     }
 
+    public Settings settings() {
+        return settings;
+    }
+
     /** Returns the parent command for one shell line, which shares this command's options and connection. */
     public BatonCommand forShellLine() {
         return new BatonCommand(settings, output, this);

@@ -4,7 +4,6 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.Commands;
 import dev.baton.cli.ExitCode;
-import dev.baton.cli.config.Settings;
 import dev.baton.client.BatonClient;
 import dev.baton.server.file.ConfigText;
 import dev.baton.server.file.FileOpener;
@@ -77,7 +76,7 @@ public final class ShellCommand implements Callable<Integer> {
     }
 
     private int runTerminal(ShellLines lines) throws IOException, InterruptedException {
-        Path history = Settings.home().resolve(".baton").resolve("history");
+        Path history = baton.settings().historyFile();
         Files.createDirectories(history.getParent());
         Completions completions = new Completions(baton, commands);
         try (Terminal terminal = TerminalBuilder.builder().name("baton").build()) {
