@@ -34,7 +34,7 @@ case "${ZOOCFG:-}$1 ${2:-} ${3:--}" in
         # A container with a read-only file system can still run tools.
         if is_available "$ZOO_CONF_DIR" zoo.cfg && is_available "$ZOO_DATA_DIR" myid; then
             if [ ! -e "$ZOO_CONF_DIR/zoo.cfg" ] || [ ! -e "$ZOO_DATA_DIR/myid" ]; then
-                java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar /app/baton-server.jar --write-config
+                java -XX:TieredStopAtLevel=1 -jar /app/baton-server.jar --write-config
             fi
         fi
         ;;

@@ -116,4 +116,5 @@ export CLASSPATH="$JAR:$CLASSPATH"
 # A class data sharing (CDS) archive speeds up startup. The image has one next to the jar.
 SHARED_CLASSES=-XX:SharedArchiveFile=${JAR%.jar}.jsa
 [ -e "${JAR%.jar}.jsa" ] || SHARED_CLASSES=-Xshare:auto
-TOOL_FLAGS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx64m"
+# JAVA_TOOL_OPTIONS can have the server's options. Java would refuse a second collector, or an -Xms above this -Xmx.
+TOOL_FLAGS="-XX:TieredStopAtLevel=1 -Xms8m -Xmx64m -Xlog:cds=off,cds+dynamic=off"

@@ -21,6 +21,8 @@ if [ ! -e "$archive" ] && versions=$(stat -L -c %i-%Z "$JAR" "$(command -v "$JAV
         find "$cache" -name 'baton*.new' -mtime +0 -exec rm -rf {} +
         mkdir "$archive.new" || exit
         trap 'rm -rf "$archive.new"' HUP INT TERM
+        # These can choose another collector, or start an agent that is meant for another program.
+        unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
         # A power failure must not leave a partial archive, which would crash Java.
         "$JAVA" -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit="$archive.new/classes" \
             -Djava.io.tmpdir="$archive.new" -jar "$JAR" --load-classes </dev/null &&

@@ -47,7 +47,7 @@ public final class GuardedCommand {
         String mark =
                 "BATON_RUN_" + Long.toHexString(ThreadLocalRandom.current().nextLong());
         command.environment().put(mark, "1");
-        try (Watchdog watchdog = new Watchdog(mark);
+        try (Watchdog watchdog = new Watchdog(mark, notes);
                 GroupSignal signal = new GroupSignal()) {
             GuardedCommand running = new GuardedCommand(command.start(), mark, watchdog, lease);
             if (!running.exitsNormally()) {

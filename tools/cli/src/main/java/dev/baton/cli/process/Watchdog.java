@@ -5,7 +5,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +32,12 @@ public final class Watchdog implements AutoCloseable {
 
     /**
      * The pause spares a short command the second JVM. The second attempt is for {@code pkill java}. The values come from
-     * variables, so that {@code pkill -f baton} does not match the shell.
+     * variables, so that {@code pkill -f baton} does not match the shell. The options for other JVMs could choose another
+     * collector, or open a port that is taken.
      */
     private static final String WATCH = """
-            trap '' HUP INT QUIT TERM TSTP
+            trap '' HUP INT QUIT TERM TSTP PIPE
+            unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
             sleep 1
             watch() { "$JAVA" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "$MAIN" "$MARK"; }
             watch || watch""";
@@ -45,11 +47,15 @@ public final class Watchdog implements AutoCloseable {
 
     private final @Nullable Process shell;
 
-    /** Starts to watch the processes that have, or will have, the environment variable {@code mark}. */
-    Watchdog(String mark) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(SHELL, "-c", DETACH)
-                .redirectOutput(Redirect.DISCARD)
-                .redirectError(Redirect.DISCARD);
+    private volatile boolean dismissed;
+
+    /**
+     * Starts to watch the processes that have, or will have, the environment variable {@code mark}.
+     *
+     * @param notes receives a message if the watchdog fails
+     */
+    Watchdog(String mark, Consumer<String> notes) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(SHELL, "-c", DETACH).redirectErrorStream(true);
         Map<String, String> variables = builder.environment();
         variables.put("WATCH", WATCH);
         variables.put("JAVA", RunningJvm.program().toString());
@@ -57,6 +63,17 @@ public final class Watchdog implements AutoCloseable {
         variables.put("MAIN", Watchdog.class.getName());
         variables.put("MARK", mark);
         shell = hasShell() ? builder.start() : null;
+        if (shell != null) {
+            shell.onExit().thenAccept(ended -> reportFailure(ended, notes));
+        }
+    }
+
+    private void reportFailure(Process ended, Consumer<String> notes) {
+        if (!dismissed && ended.exitValue() != 0) {
+            notes.accept("The watchdog has failed with exit code " + ended.exitValue()
+                    + ", so the command would outlive the lock if baton were killed or suspended. "
+                    + ended.inputReader().lines().distinct().collect(Collectors.joining(" ")));
+        }
     }
 
     static boolean hasShell() {
@@ -73,6 +90,7 @@ public final class Watchdog implements AutoCloseable {
     /** Stops watching, and leaves the tree as it is. */
     @Override
     public void close() {
+        dismissed = true;
         send(DISMISSED);
         if (shell != null) {
             shell.destroyForcibly();

@@ -17,14 +17,21 @@ import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +41,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The programs that a script starts must have stopped when the next client gets the lock. */
@@ -51,6 +59,7 @@ class LockCommandTest {
 
     private final StringWriter output = new StringWriter();
     private final List<ProcessHandle> processes = new ArrayList<>();
+    private final Map<String, String> environment = new HashMap<>();
     private BatonServer server;
     private String servers;
 
@@ -212,6 +221,81 @@ class LockCommandTest {
         assertThat(output.toString()).contains("May lose the lock /lock");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    @Tag("extended")
+    void theWatchdogDoesNotDependOnTheOptionsForOtherJvms(String variable) throws Exception {
+        environment.put(variable, "-XX:+UseG1GC");
+        Process baton = launch("printenv " + variable + " >\"$0/options\"; " + PROGRAM);
+        ProcessHandle program = program();
+
+        baton.destroyForcibly();
+
+        assertStoppedForNextHolder(program);
+        assertThat(dir.resolve("options")).hasContent("-XX:+UseG1GC");
+    }
+
+    @Test
+    @Tag("extended")
+    void aWatchdogThatDoesNotStartIsReported() throws Exception {
+        String classPath = RunningJvm.classPath();
+        FutureTask<Integer> command = new FutureTask<>(() -> run(PROGRAM));
+        ProcessHandle program;
+        try {
+            // This is what the watchdog finds after an upgrade has removed the jar.
+            System.setProperty("java.class.path", dir.resolve("removed.jar").toString());
+            new Thread(command).start();
+            program = program();
+        } finally {
+            System.setProperty("java.class.path", classPath);
+        }
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(output.toString()).contains("The watchdog", Watchdog.class.getName()));
+        assertThat(isRunning(program)).isTrue();
+        program.destroy();
+        command.get();
+    }
+
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(strings = {"", "C", "xx_XX.UTF-8"})
+    @Tag("extended")
+    void theLauncherPassesTheEnvironmentOnUnchanged(@Nullable String locale) throws Exception {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+        manifest.getMainAttributes().putValue("Main-Class", BatonMain.class.getName());
+        manifest.getMainAttributes()
+                .putValue(
+                        "Class-Path",
+                        Stream.of(RunningJvm.classPath().split(":"))
+                                .map(entry -> Path.of(entry).toUri().toString())
+                                .collect(Collectors.joining(" ")));
+        Path jar = dir.resolve("baton.jar");
+        new JarOutputStream(Files.newOutputStream(jar), manifest).close();
+        ProcessBuilder builder = new ProcessBuilder("bin/baton", "lock", "--connect", servers, "/lock", "--", "env")
+                .redirectError(dir.resolve("log").toFile());
+        Map<String, String> variables = builder.environment();
+        variables.clear();
+        Stream.of("JAR", "JAVA", "SHARED_CLASSES", "home", "archive", "cache", "version", "versions")
+                .forEach(name -> variables.put(name, "mine"));
+        variables.put("PATH", System.getenv("PATH"));
+        variables.put("JAVA_HOME", System.getProperty("java.home"));
+        variables.put("BATON_JAR", jar.toString());
+        if (locale != null) {
+            variables.put("LC_ALL", locale);
+        }
+
+        List<String> seen = builder.start().inputReader(StandardCharsets.UTF_8).readAllLines();
+
+        assertThat(seen)
+                .as(Files.readString(dir.resolve("log")))
+                .filteredOn(line -> !line.matches("(BATON_FENCING_TOKEN|BATON_RUN_\\w+|PWD|SHLVL|_)=.*"))
+                .containsExactlyInAnyOrderElementsOf(variables.entrySet().stream()
+                        .map(variable -> variable.getKey() + "=" + variable.getValue())
+                        .toList());
+    }
+
     private int run(String script) {
         PrintWriter out = new PrintWriter(output, true);
         Settings settings = new Settings(Map.of("BATON_CONNECT", servers), dir);
@@ -224,10 +308,11 @@ class LockCommandTest {
                 new ArrayList<>(List.of("setsid", RunningJvm.program().toString()));
         words.addAll(List.of("-cp", RunningJvm.classPath(), BatonMain.class.getName()));
         words.addAll(List.of("lock", "--connect", servers, "/lock", "--", "sh", "-c", script, dir.toString()));
-        Process baton = new ProcessBuilder(words)
+        ProcessBuilder builder = new ProcessBuilder(words)
                 .redirectErrorStream(true)
-                .redirectOutput(dir.resolve("log").toFile())
-                .start();
+                .redirectOutput(dir.resolve("log").toFile());
+        builder.environment().putAll(environment);
+        Process baton = builder.start();
         processes.add(baton.toHandle());
         return baton;
     }
