@@ -67,10 +67,22 @@ class MembersConfigTest {
                 .hasMessageContainingAll(key, ours.toString(), apaches.toString());
 
         Files.createFile(ours.resolve("version-2/log.1"));
-        assertThat(ConfigLoader.load(file, new Properties(), false).warnings())
-                .singleElement()
-                .asString()
-                .contains(ours.toString(), apaches.toString());
+        assertThatThrownBy(() -> ConfigLoader.load(file, new Properties(), false))
+                .hasMessageContainingAll(key, ours.toString(), apaches.toString(), "Both have data");
+
+        Files.move(apaches, dir.resolve("old"));
+        assertThat(ConfigLoader.load(file, new Properties(), false).warnings()).isEmpty();
+    }
+
+    /** With a link, an operator can switch between the two servers. */
+    @Test
+    void bothSpellingsMayNameTheSameDirectory() throws IOException {
+        Path apaches = dir.resolve("donnÃ©es");
+        Files.createFile(Files.createDirectories(apaches.resolve("version-2")).resolve("log.1"));
+        Path ours = Files.createSymbolicLink(dir.resolve("données"), apaches);
+        Path file = Files.writeString(dir.resolve("zoo.cfg"), "dataDir=" + ours);
+
+        assertThat(ConfigLoader.load(file, new Properties(), false).warnings()).isEmpty();
     }
 
     @Test
