@@ -269,6 +269,9 @@ final class ServerAssembly {
     /** Must be called on the event loop. */
     private void startCore() {
         eventLoop.pollWhile(driver::expectsSync);
+        if (options.purgeInterval().isEmpty()) {
+            storage.keepFree(OptionMapper.reserve(options));
+        }
         driver.start();
         if (peers != null) {
             peers.start();

@@ -16,7 +16,7 @@ enum ContainerVariable {
     ZOO_TICK_TIME("2000", "tickTime", OptionTable.TICK_TIME),
     ZOO_INIT_LIMIT("5", "initLimit", OptionTable.INIT_LIMIT),
     ZOO_SYNC_LIMIT("2", "syncLimit", OptionTable.SYNC_LIMIT),
-    ZOO_AUTOPURGE_PURGEINTERVAL("0", "autopurge.purgeInterval", OptionTable.PURGE_INTERVAL),
+    ZOO_AUTOPURGE_PURGEINTERVAL("", "autopurge.purgeInterval", OptionTable.PURGE_INTERVAL),
     ZOO_AUTOPURGE_SNAPRETAINCOUNT("3", "autopurge.snapRetainCount", OptionTable.PURGE_RETAIN_COUNT),
     ZOO_MAX_CLIENT_CNXNS("60", "maxClientCnxns", OptionTable.MAX_CLIENT_CNXNS),
     ZOO_4LW_COMMANDS_WHITELIST("", "4lw.commands.whitelist", OptionTable.FOUR_LETTER_WORDS),

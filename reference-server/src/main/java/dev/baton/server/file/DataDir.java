@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.commons.io.IOUtils;
 
 /** The directories of a server and the names of the files in them. */
@@ -93,6 +94,22 @@ final class DataDir {
         List<Numbered> found = numbered(snapshots(), SNAPSHOT_PREFIX, true);
         found.sort(Comparator.comparingLong(Numbered::zxid).reversed());
         return found;
+    }
+
+    /** Returns the snapshots, oldest first, each with the lowest zxid at which a history without it can begin. */
+    List<Numbered> snapshotsByEnd() throws IOException {
+        return snapshotFiles().reversed().stream()
+                .map(file -> new Numbered(file.path(), file.zxid() + 1))
+                .toList();
+    }
+
+    /** Like {@link #snapshotsByEnd}, for all logs but the newest. A log can have entries until the next one begins. */
+    List<Numbered> logsByEnd() throws IOException {
+        List<Numbered> logs = logFiles();
+        return IntStream.range(1, logs.size())
+                .mapToObj(next ->
+                        new Numbered(logs.get(next - 1).path(), logs.get(next).zxid()))
+                .toList();
     }
 
     private List<Numbered> numbered(Path dir, String prefix, boolean compressible) throws IOException {

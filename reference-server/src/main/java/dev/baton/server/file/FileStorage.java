@@ -165,6 +165,16 @@ public final class FileStorage implements Storage {
         }
 
         @Override
+        public void makeRoom() {
+            snapshots.makeRoom();
+        }
+
+        @Override
+        public void awaitPurge() throws IOException {
+            snapshots.awaitQueued();
+        }
+
+        @Override
         public void purge(int snapshotsKept) {
             snapshots.purge(snapshotsKept);
         }
@@ -257,6 +267,15 @@ public final class FileStorage implements Storage {
         } else if (!alone.equals(recovered.ensemble())) {
             ensemble.save(alone);
         }
+    }
+
+    /**
+     * Deletes the oldest files whenever the free space is below the reserve: now, after each snapshot, and every ten
+     * seconds. Call this method after {@link #recover()} and before the first {@link #submit}. It does not block.
+     */
+    public void keepFree(DiskReserve reserve) {
+        snapshots.keepFree(reserve);
+        log.makeRoomFirst();
     }
 
     @Override

@@ -70,6 +70,12 @@ final class LogThread implements AutoCloseable {
         /** Checks the free disk space if a check is due. */
         void checkSpace();
 
+        /** Starts deleting old files in the background if the free space is below the reserve. */
+        void makeRoom();
+
+        /** Waits until the deletions that have been started are done. */
+        void awaitPurge() throws IOException;
+
         /** Starts deleting old files in the background. */
         void purge(int snapshotsKept);
 
@@ -108,6 +114,7 @@ final class LogThread implements AutoCloseable {
     /** Fails the storage if its files have been deleted. Writes to a deleted file succeed, but a restart loses them. */
     private void checkFiles() {
         tasks.checkSpace();
+        tasks.makeRoom();
         for (Path needed : Arrays.asList(dir.snapshots(), dir.logs(), writer.openFile())) {
             if (needed != null && !failed && !dir.files().exists(needed)) {
                 fail(new StorageException(
@@ -115,6 +122,18 @@ final class LogThread implements AutoCloseable {
                                 + " Put it back, or treat it as a lost disk. Keep data out of temporary directories."));
             }
         }
+    }
+
+    /** Frees space before the operations that are submitted later, which could otherwise meet a full disk. */
+    void makeRoomFirst() {
+        worker.execute(() -> {
+            try {
+                tasks.makeRoom();
+                tasks.awaitPurge();
+            } catch (IOException e) {
+                fail(e);
+            }
+        });
     }
 
     /** Queues the operations of one turn of the event loop. The caller must not change the array afterwards. */

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 /**
  * Keeps the files that a leader's history replaces, so that an operator can recover the transactions. They are in
  * directories {@code baton-replaced.<zxid>.<n>} below {@code version-2}, which servers do not read. The zxid is the one
- * at which the new history began. A purge removes such a directory together with the snapshots of the same age.
+ * at which the new history began. A periodic purge removes such a directory with the snapshots of the same age.
  *
  * <p>Files whose data differed from that of a quorum are in {@code baton-diverged.<zxid>.<n>} instead. No purge removes
  * them, because the quorum may be the side that is wrong.

@@ -43,6 +43,7 @@ final class SnapshotThread implements AutoCloseable {
     /** The snapshots that recovery could not use. */
     private volatile Set<Path> refused = Set.of();
 
+    private volatile @Nullable DiskReserve reserve;
     private volatile boolean abandoned;
 
     SnapshotThread(DataDir dir, FileStorageOptions options, StorageListener listener, Worker.Factory workers) {
@@ -67,6 +68,13 @@ final class SnapshotThread implements AutoCloseable {
     /** Queues an operation on this server's own snapshot. */
     void execute(StorageOp op) {
         worker.execute(() -> run(op));
+        if (isLast(op)) {
+            makeRoom();
+        }
+    }
+
+    private static boolean isLast(StorageOp op) {
+        return op.kind() == StorageOp.Kind.SNAPSHOT_COMMIT || op.kind() == StorageOp.Kind.SNAPSHOT_ABORT;
     }
 
     /**
@@ -83,16 +91,39 @@ final class SnapshotThread implements AutoCloseable {
     }
 
     void purge(int snapshotsKept) {
-        worker.execute(() -> {
-            try {
-                long floor = new Purge(dir, refused).run(snapshotsKept);
-                if (floor > 0 && !abandoned) {
-                    listener.purged(floor);
-                }
-            } catch (IOException e) {
-                LOG.warn("purge failed dir={} cause={}", dir.root(), e.toString());
+        worker.execute(() -> purge(purge -> purge.run(snapshotsKept)));
+    }
+
+    /** Sets the space that {@link #makeRoom} frees. */
+    void keepFree(DiskReserve space) {
+        reserve = space;
+    }
+
+    /**
+     * Queues a purge that restores the reserve, if there is one. Called on the log thread, so that the purge cannot
+     * overlap with a change of the history.
+     */
+    void makeRoom() {
+        DiskReserve space = reserve;
+        if (space != null) {
+            worker.execute(() -> purge(purge -> purge.makeRoom(space)));
+        }
+    }
+
+    /** One of the ways to run a purge. Returns the highest zxid whose log entry may be gone. */
+    private interface Deletion {
+        long apply(Purge purge) throws IOException;
+    }
+
+    private void purge(Deletion deletion) {
+        try {
+            long floor = deletion.apply(new Purge(dir, refused));
+            if (floor > 0 && !abandoned) {
+                listener.purged(floor);
             }
-        });
+        } catch (IOException e) {
+            LOG.warn("purge failed dir={} cause={}", dir.root(), e.toString());
+        }
     }
 
     /** Starts receiving a snapshot, aborting any earlier transfer that has not finished. */
@@ -323,8 +354,7 @@ final class SnapshotThread implements AutoCloseable {
             LOG.warn("snapshot failed zxid=0x{} dir={} cause={}", Long.toHexString(ownZxid), dir.root(), e.toString());
             discardOwn();
         }
-        boolean ended = op.kind() == StorageOp.Kind.SNAPSHOT_COMMIT || op.kind() == StorageOp.Kind.SNAPSHOT_ABORT;
-        if (ended && !abandoned) {
+        if (isLast(op) && !abandoned) {
             listener.snapshotDone(ownZxid, published);
         }
     }

@@ -399,9 +399,10 @@ public final class OptionTable {
     public static final ServerOption<Duration> PURGE_INTERVAL = row(
             "autopurge.purgeInterval",
             OptionType.intervals(100_000),
-            Duration.ZERO,
+            OptionType.NO_INTERVAL,
             "Interval between two purges of old snapshots and logs. The first purge runs at startup."
-                    + " 0 disables purging.");
+                    + " If it is empty, the server deletes the oldest ones only when the disk is nearly full."
+                    + " With 0 it never deletes any.");
 
     // Administration
 

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +36,9 @@ record OptionType<T>(
         String allowed,
         Replacement<T> replacement,
         boolean isPath) {
+
+    /** The value of an empty interval, which differs from 0. */
+    static final Duration NO_INTERVAL = ChronoUnit.FOREVER.getDuration();
 
     /** Chooses the value that the server uses instead of one that is not allowed. */
     interface Replacement<T> {
@@ -144,12 +148,15 @@ record OptionType<T>(
         return new OptionType<>(
                 OptionType::parseInterval,
                 OptionType::printInterval,
-                value -> !value.isNegative() && value.compareTo(max) <= 0,
-                wholeNumber(0, hoursMax, "hours") + ", or one with the unit ms, s, m, h or d",
+                value -> value.equals(NO_INTERVAL) || (!value.isNegative() && value.compareTo(max) <= 0),
+                wholeNumber(0, hoursMax, "hours") + ", one with the unit ms, s, m, h or d, or empty",
                 (parsed, standard) -> parsed == null ? null : parsed.isNegative() ? Duration.ZERO : max);
     }
 
     private static Duration parseInterval(String text) {
+        if (text.isEmpty()) {
+            return NO_INTERVAL;
+        }
         String number = text.replaceFirst("\\D+$", "");
         int amount = Integer.parseInt(number);
         return switch (text.substring(number.length()).toLowerCase(Locale.ROOT)) {
@@ -164,6 +171,9 @@ record OptionType<T>(
 
     /** Prints whole hours without a unit, which every ZooKeeper release can read. */
     private static String printInterval(Duration value) {
+        if (value.equals(NO_INTERVAL)) {
+            return "";
+        }
         if (value.toMillisPart() != 0) {
             return value.toMillis() + "ms";
         }

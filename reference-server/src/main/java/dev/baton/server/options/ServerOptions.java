@@ -267,6 +267,12 @@ public final class ServerOptions {
         return address.host().isEmpty() ? moved : moved.with(host, address.host());
     }
 
+    /** Returns the time between purges, where 0 means never, or an empty value if the free space decides. */
+    @InternalApi
+    public Optional<Duration> purgeInterval() {
+        return Optional.of(get(OptionTable.PURGE_INTERVAL)).filter(value -> !value.equals(OptionType.NO_INTERVAL));
+    }
+
     /** Returns the length of a tick. */
     public Duration tickTime() {
         return Duration.ofMillis(get(OptionTable.TICK_TIME));

@@ -6,6 +6,7 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.ensemble.EnsembleMember.Address;
 import dev.baton.server.file.ConfigFiles;
+import dev.baton.server.file.DiskReserve;
 import dev.baton.server.file.FileStorageOptions;
 import dev.baton.server.file.SessionSecret;
 import dev.baton.server.net.Endpoint;
@@ -33,6 +34,7 @@ import dev.baton.server.zab.election.ElectionSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -100,6 +102,27 @@ public final class OptionMapper {
                 hasOtherVoters(options) ? options.serverId() : FileStorageOptions.STANDALONE);
     }
 
+    private static SnapshotPolicy snapshots(ServerOptions options) {
+        return new SnapshotPolicy(
+                options.get(OptionTable.SNAP_COUNT),
+                options.get(OptionTable.SNAP_SIZE_LIMIT) * KIB,
+                options.get(OptionTable.PURGE_RETAIN_COUNT),
+                options.purgeInterval().orElse(Duration.ZERO).toMillis());
+    }
+
+    /** Returns the space that the storage keeps free, for a server without a purge interval. */
+    public static DiskReserve reserve(ServerOptions options) {
+        SnapshotPolicy policy = snapshots(options);
+        long logBytes = policy.treeCostMin();
+        if (policy.logBytes() > 0) {
+            logBytes = Math.min(logBytes, policy.logBytes());
+        }
+        if (policy.txnCount() > 0) {
+            logBytes = Math.min(logBytes, (long) policy.txnCount() * options.get(OptionTable.FRAME_BYTES_MAX));
+        }
+        return new DiskReserve(policy.retainCount(), logBytes);
+    }
+
     private static boolean hasOtherVoters(ServerOptions options) {
         return options.ensembleConfig().stream()
                 .flatMap(ensemble -> ensemble.voters().stream())
@@ -143,11 +166,7 @@ public final class OptionMapper {
                         options.get(OptionTable.CONTAINER_CHECK_INTERVAL),
                         options.get(OptionTable.CONTAINER_MAX_PER_MINUTE),
                         options.get(OptionTable.CONTAINER_MAX_NEVER_USED)))
-                .withSnapshots(new SnapshotPolicy(
-                        options.get(OptionTable.SNAP_COUNT),
-                        options.get(OptionTable.SNAP_SIZE_LIMIT) * KIB,
-                        options.get(OptionTable.PURGE_RETAIN_COUNT),
-                        options.get(OptionTable.PURGE_INTERVAL).toMillis()))
+                .withSnapshots(snapshots(options))
                 .withFeatures(new ServerConfig.Features(
                         options.get(OptionTable.EXTENDED_TYPES),
                         options.get(OptionTable.ENFORCE_QUOTA),

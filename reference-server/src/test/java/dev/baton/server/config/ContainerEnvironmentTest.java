@@ -46,7 +46,6 @@ class ContainerEnvironmentTest {
                         "tickTime=2000",
                         "initLimit=5",
                         "syncLimit=2",
-                        "autopurge.purgeInterval=0",
                         "autopurge.snapRetainCount=3",
                         "maxClientCnxns=60",
                         "standaloneEnabled=true",

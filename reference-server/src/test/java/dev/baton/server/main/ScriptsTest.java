@@ -27,6 +27,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -416,9 +417,34 @@ class ScriptsTest {
         assertThat(succeed("baton", "version").lines()).contains("LC_ALL=C.UTF-8");
     }
 
+    /** The variables are meant for the server, or for other programs of the machine. */
+    @ParameterizedTest
+    @CsvSource({
+        "JAVA_TOOL_OPTIONS, -XX:+UseG1GC -Xms128m",
+        "JDK_JAVA_OPTIONS, -XX:+UseZGC -Xms128m",
+        "_JAVA_OPTIONS, -XX:+UseParallelGC",
+        "BATON_JAVA_OPTS, -XX:+UseG1GC"
+    })
+    void javaStartsWithTheOptionsInTheEnvironment(String variable, String options)
+            throws IOException, InterruptedException {
+        // The real Java checks the options, and prints its version instead of running the program.
+        Files.writeString(
+                dir.resolve("jdk/bin/java"),
+                "#!/bin/sh\nfor word; do shift; case $word in -X*) set -- \"$@\" \"$word\" ;; esac; done\nexec '"
+                        + System.getProperty("java.home") + "/bin/java' \"$@\" -version\n");
+        Files.delete(home.resolve("lib/baton.jsa"));
+        Files.delete(home.resolve("lib/baton-server.jsa"));
+        environment.put(variable, options);
+
+        succeed("baton", "version");
+        succeed("zkCli.sh", "ls", "/");
+        succeed("zkServer.sh", "version");
+        succeed("zkServer.sh", "status");
+    }
+
     @Test
     void cleanupFailsUnlessTheServerPurges() throws IOException, InterruptedException {
-        assertThat(fail("zkCleanup.sh", "-n", "3")).contains("autopurge.purgeInterval=1");
+        assertThat(succeed("zkCleanup.sh", "-n", "3")).contains("when the disk is nearly full");
         Files.writeString(conf.resolve("zoo.cfg"), "autopurge.purgeInterval=12\n");
         assertThat(succeed("zkCleanup.sh", "-n", "3")).contains("every 12h");
         Files.writeString(conf.resolve("zoo.cfg"), "autopurge.purgeInterval=30m\n");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.file.DiskReserve;
 import dev.baton.server.file.FileStorageOptions;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.options.OptionTable;
@@ -11,6 +12,7 @@ import dev.baton.server.options.ServerOptions;
 import dev.baton.server.statemachine.ServerLimits;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +44,30 @@ class OptionMapperTest {
     }
 
     /** The storage refuses to start without its newest log unless another voter can supply the transactions. */
+    @Test
+    void anEmptyPurgeIntervalDiffersFromZero() {
+        ServerOptions never = ServerOptions.DEFAULT.with("autopurge.purgeInterval", "0");
+
+        assertThat(never.purgeInterval()).contains(Duration.ZERO);
+        assertThat(never.with("autopurge.purgeInterval", "").purgeInterval()).isEmpty();
+        assertThat(ServerOptions.DEFAULT.purgeInterval()).isEmpty();
+        assertThat(ServerOptions.DEFAULT.format()).contains("\nautopurge.purgeInterval=\n");
+    }
+
+    @Test
+    void theReserveShrinksWithTheLogBetweenSnapshots() {
+        ServerOptions options = ServerOptions.DEFAULT.with("autopurge.snapRetainCount", "5");
+
+        assertThat(OptionMapper.reserve(options)).isEqualTo(new DiskReserve(5, 256L << 20));
+        assertThat(OptionMapper.reserve(options.with("snapCount", "100000")).logBytes())
+                .isEqualTo(256L << 20);
+        assertThat(OptionMapper.reserve(options.with("snapCount", "20")).logBytes())
+                .isBetween(19L << 20, 20L << 20);
+        assertThat(OptionMapper.reserve(options.with("snapSizeLimitInKb", "1024"))
+                        .logBytes())
+                .isEqualTo(1L << 20);
+    }
+
     @Test
     void aSoleVoterRecoversLikeAStandaloneServer() {
         EnsembleConfig sole =

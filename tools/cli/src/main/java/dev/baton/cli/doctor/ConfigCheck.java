@@ -97,7 +97,9 @@ final class ConfigCheck {
             checkData(loaded);
         }
         if (loaded != null) {
-            checkPurge(loaded.get(OptionTable.PURGE_INTERVAL));
+            findings.add(loaded.purgeInterval()
+                    .map(ConfigCheck::purgeFinding)
+                    .orElse(Finding.ok("purge", "Old snapshots and logs are deleted when the disk is nearly full.")));
         }
         checkLimits();
         if (loaded != null) {
@@ -253,14 +255,11 @@ final class ConfigCheck {
         }
     }
 
-    private void checkPurge(Duration interval) {
-        findings.add(
-                interval.isZero()
-                        ? Finding.warn(
-                                "purge",
-                                "autopurge.purgeInterval is 0 or not set, so old snapshots accumulate until the disk is full.")
-                        : Finding.ok(
-                                "purge", "autopurge.purgeInterval=" + OptionTable.PURGE_INTERVAL.format(interval)));
+    private static Finding purgeFinding(Duration interval) {
+        return interval.isZero()
+                ? Finding.warn(
+                        "purge", "autopurge.purgeInterval is 0, so old snapshots accumulate until the disk is full.")
+                : Finding.ok("purge", "autopurge.purgeInterval=" + OptionTable.PURGE_INTERVAL.format(interval));
     }
 
     private void checkLimits() {

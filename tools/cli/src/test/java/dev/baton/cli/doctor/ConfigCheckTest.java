@@ -17,6 +17,7 @@ import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigCheckTest {
@@ -41,6 +42,17 @@ class ConfigCheckTest {
         Files.writeString(dir.resolve("myid"), "1\n");
         assertThat(errorsOf("server.1=127.0.0.1:1:2", "server.2=127.0.0.1:3:4", "server.3=127.0.0.1:5:6"))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', OK", "autopurge.purgeInterval=1, OK", "autopurge.purgeInterval=0, WARN"})
+    void warnsOnlyIfOldFilesAreNeverDeleted(String option, Finding.Level level) throws IOException {
+        Path file = Files.writeString(dir.resolve("zoo.cfg"), "dataDir=" + dir + "\n" + option);
+
+        assertThat(findingsOf(file))
+                .filteredOn(finding -> finding.check().equals("purge"))
+                .extracting(Finding::level)
+                .containsExactly(level);
     }
 
     @Test
