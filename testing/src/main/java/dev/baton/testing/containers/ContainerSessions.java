@@ -1,8 +1,6 @@
 package dev.baton.testing.containers;
 
-import dev.baton.server.file.ConfigText;
 import dev.baton.testing.SessionExpiry;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
@@ -69,7 +67,11 @@ final class ContainerSessions {
     }
 
     private String text(String file) throws IOException, InterruptedException {
-        return ConfigText.reader(new ByteArrayInputStream(bytes(file))).readAllAsString();
+        byte[] bytes = bytes(file);
+        // As for the server, a byte order mark selects the encoding. That of UTF-16 begins with FE or FF.
+        boolean isUtf16 = bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) >= 0xFE;
+        return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                .replaceFirst("^\uFEFF", "");
     }
 
     /** Returns no bytes for a missing file. Docker's own way to copy a file does not see into a tmpfs. */

@@ -11,6 +11,7 @@ import dev.baton.server.config.ContainerEnvironment;
 import dev.baton.testing.EmbeddedEnsemble;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,9 +52,10 @@ class ContainerSessionsTest {
         expiresOnStandaloneServer(option);
     }
 
-    @Test
-    void aFileOverridesTheSecret() throws IOException {
-        Path file = Files.writeString(dir.resolve("secret"), "\uFEFF" + SECRET + "\r\n");
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void aFileOverridesTheSecret(Charset encoding) throws IOException {
+        Path file = Files.writeString(dir.resolve("secret"), "\uFEFF" + SECRET + "\r\n", encoding);
 
         expiresOnStandaloneServer("sessionSecret=another-secret-of-these-tests sessionSecretPath=" + file);
     }

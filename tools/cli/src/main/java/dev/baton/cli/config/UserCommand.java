@@ -1,4 +1,4 @@
-package dev.baton.cli.process;
+package dev.baton.cli.config;
 
 import java.util.List;
 
