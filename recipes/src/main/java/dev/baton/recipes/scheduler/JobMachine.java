@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A manual run takes the same path as a scheduled one, and takes priority. It does not advance the cursor.
  *
  * <p>The write that records a failed or abandoned attempt also stores the time of the retry, so any instance can start
- * it. A retry takes the same path too, but has the lowest priority.
+ * it. A retry takes the same path too, but has the lowest priority, except with {@link MisfirePolicy#RUN_ALL}.
  *
  * <p>Each attempt needs one of the instance's permits. The instance waits for it without the lock, and goes on reading
  * the state, so that it notices if another one has done the run. Writes that start no run need no permit. One of them
@@ -453,7 +453,7 @@ final class JobMachine {
      * zero, or negative by the amount that the run is late.
      */
     private long idleMillis(JobState state, long nowMillis) {
-        if (!isScheduling(state)) {
+        if (!isScheduling(state) || (hasOwnSchedule(state) && retryGoesFirst(state, nowMillis))) {
             return READ_INTERVAL_MILLIS;
         }
         return hasOwnSchedule(state) ? Math.min(READ_INTERVAL_MILLIS, nextTime(state) - nowMillis) : STANDBY_MILLIS;
@@ -466,11 +466,11 @@ final class JobMachine {
                 && hasOwnSchedule(state)
                 && (isScheduling(state) || (state.history().get(0).manual() && allowsManualRuns(state)))
                 && !isRetryTooLate(state, nowMillis);
-        return allowed ? retry + yieldMillis(state) - nowMillis : Long.MAX_VALUE;
+        return allowed ? retry + yieldMillis(state, nowMillis) - nowMillis : Long.MAX_VALUE;
     }
 
     /** Returns how long this instance leaves the pending retry to the others. */
-    private long yieldMillis(JobState state) {
+    private long yieldMillis(JobState state, long nowMillis) {
         JobRun failed = state.history().get(0);
         JobRun own = lastOwnAttempt;
         if (own == null || !own.isSameRunAs(failed)) {
@@ -479,17 +479,27 @@ final class JobMachine {
         // Among the instances on which the run has failed, the one that tried longest ago goes first.
         long millis = RetryBackoff.YIELD_MILLIS / Math.max(1, failed.attempt() - own.attempt() + 1);
         // This may be the only instance, so leave time to start the retry.
-        return Math.min(millis, (retryDeadline(state) - state.control().retryMillis()) / 2);
+        return Math.min(millis, (retryDeadline(state, nowMillis) - state.control().retryMillis()) / 2);
     }
 
     private boolean isRetryTooLate(JobState state, long nowMillis) {
-        return retryDeadline(state) <= Math.max(nowMillis, state.control().retryMillis());
+        return retryDeadline(state, nowMillis) <= Math.max(nowMillis, state.control().retryMillis());
+    }
+
+    /** Returns whether a retry is pending that no other run may replace, because each scheduled time has to run. */
+    private boolean retryGoesFirst(JobState state, long nowMillis) {
+        if (spec.misfire() != MisfirePolicy.RUN_ALL || state.control().retryMillis() == 0) {
+            return false;
+        }
+        JobRun failed = state.history().get(0);
+        // A retry that a wrong clock has put far into the future must not stall the job.
+        return !failed.manual() && failed.ended().toEpochMilli() <= nowMillis + FUTURE_MILLIS;
     }
 
     /** Returns when the next run takes the place of the pending retry. */
-    private long retryDeadline(JobState state) {
+    private long retryDeadline(JobState state, long nowMillis) {
         JobRun failed = state.history().get(0);
-        if (failed.manual() && !isScheduling(state)) {
+        if ((failed.manual() && !isScheduling(state)) || retryGoesFirst(state, nowMillis)) {
             return Long.MAX_VALUE;
         }
         // Count from the failed run rather than from the cursor, which a resume or a new schedule moves forward.
@@ -541,7 +551,8 @@ final class JobMachine {
         } else if (mustRestartSchedule(state)) {
             restartSchedule(state, nowMillis);
         } else if (state.control().runRequested() && allowsManualRuns(state)) {
-            begin(state, state, newRun(nowMillis, /* manual= */ true, 1, nowMillis));
+            JobRun manual = newRun(nowMillis, /* manual= */ true, 1, nowMillis);
+            begin(state, state, retryGoesFirst(state, nowMillis) ? nextAttempt(state, nowMillis) : manual);
         } else if (isScheduling(state) && hasOwnSchedule(state) && mustRewind(state, nowMillis)) {
             rewind(state, nowMillis);
         } else {
@@ -578,8 +589,7 @@ final class JobMachine {
             // that is not due.
             runOnSchedule(state, nowMillis + idle, nowMillis);
         } else if (untilRetry <= 0) {
-            JobRun failed = state.history().get(0);
-            begin(state, state, newRun(failed.due().toEpochMilli(), failed.manual(), failed.attempt() + 1, nowMillis));
+            begin(state, state, nextAttempt(state, nowMillis));
         } else {
             unlock();
             waitIdle(Math.min(idle, untilRetry));
@@ -600,6 +610,11 @@ final class JobMachine {
     /** Returns the scheduled time to run, given the first one that is due. */
     private long dueTime(long next, long nowMillis) {
         return spec.misfire() == MisfirePolicy.RUN_ALL || spec.hasFixedDelay() ? next : latestTimeUpTo(next, nowMillis);
+    }
+
+    private JobRun nextAttempt(JobState state, long nowMillis) {
+        JobRun failed = state.history().get(0);
+        return newRun(failed.due().toEpochMilli(), failed.manual(), failed.attempt() + 1, nowMillis);
     }
 
     private JobRun newRun(long dueMillis, boolean manual, int attempt, long nowMillis) {

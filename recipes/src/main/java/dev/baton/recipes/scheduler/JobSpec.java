@@ -160,7 +160,9 @@ public final class JobSpec {
      * <p>An instance on which the run has failed waits up to 250 ms longer than the backoff, so that others go first.
      *
      * <p>Retries end when the next run is due or requested, and when the run is {@linkplain JobControl#cancel()
-     * cancelled}. A fixed delay counts from the end of the last attempt, so it must be longer than the backoff.
+     * cancelled}. A fixed delay counts from the end of the last attempt, so it must be longer than the backoff. With
+     * {@link MisfirePolicy#RUN_ALL}, later times wait for the retries of a scheduled run instead, and a request starts the
+     * next attempt at once.
      */
     public JobSpec withMaxAttempts(int newMaxAttempts) {
         Arguments.atLeast("maxAttempts", newMaxAttempts, 1);

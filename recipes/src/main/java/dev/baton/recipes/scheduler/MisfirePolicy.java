@@ -13,6 +13,9 @@ public enum MisfirePolicy {
     SKIP,
     /** Runs the job once, for the last missed time. */
     RUN_ONCE,
-    /** Runs the job for each missed time, in order. */
+    /**
+     * Runs the job for each missed time, in order. Later times wait while a run has
+     * {@linkplain JobSpec#withMaxAttempts attempts} left.
+     */
     RUN_ALL
 }

@@ -393,6 +393,54 @@ class JobSchedulesTest {
         assertThat(overdue()).isZero();
     }
 
+    private static JobSpec everyHalfHour(MisfirePolicy misfire, int attempts) {
+        return retrying(cron("0,30 3,4 * * *").withMisfire(misfire), attempts);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RUN_ALL, 2, '01T03:00,01T03:00 #2 at 01T04:40,01T03:30,01T04:00,01T04:30'",
+        "RUN_ALL, 1, '01T03:00,01T03:30,01T04:00,01T04:30'",
+        "RUN_ONCE, 2, '01T03:00,01T03:30,01T04:00,01T04:30'",
+        "SKIP, 2, '01T03:00,01T04:00,01T04:30'"
+    })
+    void onlyRunAllRetriesACrashedRunBeforeLaterTimes(MisfirePolicy misfire, int attempts, String expected) {
+        hanging = true;
+        Instance dead = new Instance(everyHalfHour(misfire, attempts));
+        runUntil("01T03:40");
+        instances.remove(dead);
+        locked = false;
+        hanging = false;
+        new Instance(dead.spec);
+        runUntil("02T00:00");
+
+        assertThat(runs).containsExactly(expected.split(","));
+    }
+
+    @Test
+    void withRunAllLaterTimesWaitUntilARunHasUsedUpItsAttempts() {
+        outcome = JobOutcome.FAILED;
+        new Instance(everyHalfHour(MisfirePolicy.RUN_ALL, 2));
+        runUntil("01T03:01");
+        long locksTaken = token;
+        runUntil("01T03:59");
+        assertThat(token).as("locks taken while the retry waits").isEqualTo(locksTaken);
+        runUntil("01T04:01");
+
+        assertThat(runs).containsExactly("01T03:00", "01T03:00 #2 at 01T04:00", "01T03:30");
+    }
+
+    @Test
+    void withRunAllARequestStartsTheRetryAndACancellationDropsIt() {
+        outcome = JobOutcome.FAILED;
+        new Instance(everyHalfHour(MisfirePolicy.RUN_ALL, 5));
+        runUntil("01T03:40");
+        operate(JobState::requested);
+        operate(job -> job.cancelled(status().lastRun().orElseThrow()));
+
+        assertThat(runs).containsExactly("01T03:00", "01T03:00 #2 at 01T03:40", "01T03:30");
+    }
+
     @Test
     void retriesEndWhenTheNextRunIsDue() {
         outcome = JobOutcome.FAILED;
