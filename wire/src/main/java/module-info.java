@@ -14,6 +14,7 @@ module dev.baton.wire {
             dev.baton.testing;
     exports dev.baton.wire.op to
             dev.baton.client,
+            dev.baton.recipes,
             dev.baton.server,
             dev.baton.server.core,
             dev.baton.testing;

@@ -272,12 +272,19 @@ public final class TreeMirror {
         reports.resolve(path, null, null);
         // Any descendants that the copy still has were deleted while no events arrived.
         copy.branchesOf(path).forEach(child -> forget(child, Long.MAX_VALUE, eventZxid));
-        copy.nodes().remove(path);
+        TreeCopy.Node last = copy.nodes().remove(path);
         // Until the initial load finishes, report a deletion only if the mirror already knew of the znode. Subscribers
         // have never heard of any other.
         if (known || syncedOnce) {
-            reports.add(new Change(ChangeType.DELETED, path, eventZxid, null, null));
+            reportDeletion(path, eventZxid, last);
         }
+    }
+
+    private void reportDeletion(String path, long deletionZxid, TreeCopy.@Nullable Node last) {
+        reports.add(
+                last == null
+                        ? new Change(ChangeType.DELETED, path, deletionZxid, null, null)
+                        : new Change(ChangeType.DELETED, path, deletionZxid, last.stat(), last.data()));
     }
 
     private void onChanged(ChangeType type, String path, long eventZxid, List<TreeMirrorOutput> out) {
@@ -338,8 +345,7 @@ public final class TreeMirror {
             reports.add(new Change(ChangeType.CREATED, path, stat.czxid(), stat, data));
         } else {
             // Each data change increments the version and sends an event, so a mismatch means that events were missed.
-            int expected = (before == null ? 0 : before.stat().version()) + reports.openChanges(path);
-            if (stat.version() != expected) {
+            if (writesSince(before, stat) != reports.openChanges(path)) {
                 reports.add(
                         gap(path, before == null ? completeZxid : before.stat().mzxid(), stat.mzxid()));
             }
@@ -500,8 +506,7 @@ public final class TreeMirror {
         }
         // Count the data changes that the mirror missed. The change reported below accounts for one version increment,
         // or for version 0 of a new znode; any further increments were missed.
-        int unseen =
-                before == null ? stat.version() : stat.version() - before.stat().version() - 1;
+        int unseen = writesSince(before, stat) - (before == null ? 0 : 1);
         if (unseen != 0) {
             reports.add(gap(path, before == null ? completeZxid : before.stat().mzxid(), stat.mzxid()));
         }
@@ -559,7 +564,7 @@ public final class TreeMirror {
     private void forget(String path, long olderThanZxid, long noticedZxid) {
         for (TreeCopy.Gone gone : copy.removeSubtree(path, olderThanZxid)) {
             reports.add(gap(gone.path(), gone.node().stat().mzxid(), noticedZxid));
-            reports.add(new Change(ChangeType.DELETED, gone.path(), Change.ZXID_UNKNOWN, null, null));
+            reportDeletion(gone.path(), Change.ZXID_UNKNOWN, gone.node());
         }
     }
 
@@ -606,6 +611,13 @@ public final class TreeMirror {
      */
     private static boolean isSameZnode(Stat known, Stat read) {
         return known.czxid() == read.czxid() && known.ctime() == read.ctime();
+    }
+
+    /** Returns the number of data changes since a znode was last read, or else since its creation. */
+    private static int writesSince(TreeCopy.@Nullable Node before, Stat read) {
+        int known = before == null ? 0 : before.stat().version();
+        boolean skippedMinusOne = known < -1 && read.version() >= 0; // see SetData.nextVersion
+        return read.version() - known - (skippedMinusOne ? 1 : 0);
     }
 
     private static boolean isSameWrite(Stat known, Stat read) {

@@ -24,7 +24,8 @@ public sealed interface StreamItem {
      * @param path the path of the znode
      * @param zxid the transaction, or {@link #ZXID_UNKNOWN} for a deletion during a disconnection
      * @param stat the stat that the client read after the change, or null if the znode no longer existed by then. Its
-     *     mzxid is greater than {@code zxid} if the znode had changed again; the stream reports those changes too
+     *     mzxid is greater than {@code zxid} if the znode had changed again; the stream reports those changes too. For a
+     *     deletion, it is the last stat that the client has read, or null if the znode was gone before the first read
      * @param data the data that was read together with the stat
      */
     record Change(

@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.statemachine;
 
+import dev.baton.wire.op.SetData;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
 import dev.baton.wire.path.ZnodePath;
 import java.util.ArrayDeque;
@@ -482,7 +483,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
         finalData = null;
         if (last != null && !known.holds(last)) {
             commands.write(++lastTicket, path, last, version);
-            version++;
+            version = SetData.nextVersion(version);
         }
         commands.delete(beginCommand(), path, version);
     }
@@ -517,12 +518,12 @@ public final class EphemeralNodeMachine implements SessionEvents {
     /**
      * Chooses the initial version of a znode that replaces another session's znode, so that late requests from the
      * previous owner fail their version check. Until that owner learns of the takeover, it may send a write for the
-     * current version and a delete for the next version, so both are skipped. If the current version is high, starting
+     * current version and a delete for the next version, so both are skipped. If the current version is high or has wrapped around, starting
      * at 0 is safe too.
      */
     private int firstVersionOfReplacement() {
-        int beyond = known.version() + 2;
-        return isOwn(known.owner()) || beyond > SKIPPED_VERSIONS_MAX ? 0 : beyond;
+        int beyond = SetData.nextVersion(SetData.nextVersion(known.version()));
+        return isOwn(known.owner()) || beyond < 0 || beyond > SKIPPED_VERSIONS_MAX ? 0 : beyond;
     }
 
     /**
@@ -559,7 +560,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
     private boolean isRolledBack() {
         return lastWrittenState.exists()
                 && (known.czxid() == lastWrittenState.czxid()
-                        ? known.version() <= lastWrittenState.version()
+                        ? known.version() - lastWrittenState.version() <= 0 // versions wrap around
                         : known.czxid() < lastWrittenState.czxid());
     }
 
@@ -578,7 +579,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
 
     /** Begins a command that writes the desired data, and returns the ticket that identifies its reply. */
     private int beginWrite() {
-        return beginWrite(known.version() + 1);
+        return beginWrite(SetData.nextVersion(known.version()));
     }
 
     private int beginWrite(int resultingVersion) {
