@@ -587,6 +587,10 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * If the timeout elapses first, the client logs a warning, disconnects and leaves the session to expire, so that
      * its locks and ephemeral znodes remain for a session timeout.
      *
+     * <p>Within the same timeout, the client also waits for the release of each lock or permit that another living thread
+     * has acquired with a blocking call. That thread is not interrupted and can still send requests, but cannot acquire
+     * further locks. If it has not released its lock in time, the session is closed anyway.
+     *
      * <p>Requests that have been sent by then still receive their replies; all others fail with
      * {@code ClientClosedException}. If the client is disconnected, it tries to reconnect until the close timeout
      * elapses. If it reaches no server, the session and its ephemeral znodes remain until the session expires.

@@ -98,7 +98,7 @@ final class CohortHandle extends DerivedHandle implements LockHandle {
     }
 
     @Override
-    public void release() {
+    void releaseZnodes() {
         if (state() != LockState.LOST && released.compareAndSet(false, true)) {
             sharedStates.close();
             sharedLoss.cancel(false); // detaches this handle from the shared one

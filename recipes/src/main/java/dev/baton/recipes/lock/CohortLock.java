@@ -110,7 +110,7 @@ public final class CohortLock implements FencedLock {
     @CheckReturnValue
     public LockHandle acquire(Duration timeout) throws InterruptedException {
         context.checkMayLock(path());
-        return context.await(() -> acquireAsync(timeout));
+        return AbstractHandle.keptByCaller(context.await(() -> acquireAsync(timeout)));
     }
 
     @Override
@@ -123,7 +123,7 @@ public final class CohortLock implements FencedLock {
     @CheckReturnValue
     public Optional<LockHandle> tryAcquire() {
         context.checkMayLock(path());
-        return context.awaitRead("lock", path(), this::tryAcquireAsync);
+        return context.awaitRead("lock", path(), this::tryAcquireAsync).map(AbstractHandle::keptByCaller);
     }
 
     /** Acquires the lock if no thread of this process and no other participant holds it or waits for it. */
@@ -137,7 +137,7 @@ public final class CohortLock implements FencedLock {
     @CheckReturnValue
     public Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
         context.checkMayLock(path());
-        return context.await(timeout, () -> tryAcquireAsync(timeout));
+        return context.await(timeout, () -> tryAcquireAsync(timeout)).map(AbstractHandle::keptByCaller);
     }
 
     @Override

@@ -67,7 +67,8 @@ abstract class CompositeHandle extends DerivedHandle {
 
     private void partLost(LostReason reason) {
         if (end(LockState.LOST) == LockState.LOST && lost.complete(reason)) {
-            release();
+            // While a closing client waits for the holder, the other parts must not be given away either.
+            notInUse().thenRun(this::releaseZnodes);
         }
     }
 
@@ -125,7 +126,8 @@ abstract class CompositeHandle extends DerivedHandle {
         return guarded;
     }
 
-    public void release() {
+    @Override
+    void releaseZnodes() {
         for (int i = parts.size() - 1; i >= 0; i--) {
             parts.get(i).release();
         }

@@ -35,8 +35,15 @@ abstract class DerivedHandle extends AbstractHandle {
     }
 
     @Override
-    final void keepSessionUntil(CompletableFuture<?> returned) {
-        parts.forEach(part -> AbstractHandle.of(part).keepSessionUntil(returned));
+    final List<NodeHandle> nodes() {
+        return parts.stream()
+                .flatMap(part -> AbstractHandle.of(part).nodes().stream())
+                .toList();
+    }
+
+    @Override
+    final CompletableFuture<LostReason> loss() {
+        return lost;
     }
 
     @Override

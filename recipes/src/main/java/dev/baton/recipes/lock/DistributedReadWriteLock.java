@@ -93,7 +93,7 @@ public final class DistributedReadWriteLock {
         LockHandle reader = context.awaitRead("downgrade", path, () -> downgradeAsync(writer));
         // Release the write lock here too, since this thread may wake up before the event loop has released that lock.
         writer.release();
-        return reader;
+        return AbstractHandle.keptByCaller(reader);
     }
 
     /**

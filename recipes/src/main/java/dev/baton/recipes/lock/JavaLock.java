@@ -23,6 +23,7 @@ import java.util.Optional;
  *       has run out. Until then, the session cannot have expired, so reentrant calls and {@code unlock} succeed. They
  *       send no request, and do not detect that an operator has deleted the znode or killed the session. If a jump of
  *       the wall clock has ended the lease, a call first waits up to 500 ms for its renewal.
+ *   <li><b>While a closing client waits for the thread</b>, reentrant calls and {@code unlock} still succeed.
  * </ul>
  */
 public final class JavaLock extends ThreadOwnedLock<LockHandle> {

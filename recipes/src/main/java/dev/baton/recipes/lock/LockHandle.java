@@ -20,9 +20,10 @@ import java.util.function.Consumer;
  *   <li><b>Loss.</b> {@link LockState#LOST} is final, and {@link #lost()} completes with the reason.
  *   <li><b>Release.</b> The client no longer holds the lock once {@link #release()} returns. It deletes the znode in
  *       the background, retrying after each reconnection. If the session expires first, the znode disappears with it.
- *       Releasing a lock twice, or after it was lost, has no effect.
- *   <li><b>Close.</b> Closing the client closes its session, and the lock is lost with
- *       {@link LostReason#CLIENT_CLOSED}.
+ *       Releasing a lock twice, or after it was lost, does no harm.
+ *   <li><b>Close.</b> When the client begins to close, the lock is lost with {@link LostReason#CLIENT_CLOSED}. If
+ *       another living thread has acquired it with a blocking call, no other client gets it until you release it or the
+ *       close timeout elapses.
  * </ul>
  *
  * <p>While the client holds a lock, it periodically renews the session lease with a write.

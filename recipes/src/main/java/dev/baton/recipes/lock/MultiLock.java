@@ -93,7 +93,7 @@ public final class MultiLock {
     @CheckReturnValue
     public MultiLockHandle acquire(Duration timeout) throws InterruptedException {
         checkBlockingCall(timeout);
-        return context.await(() -> acquireAsync(timeout));
+        return AbstractHandle.keptByCaller(context.await(() -> acquireAsync(timeout)));
     }
 
     /** Asynchronous version of {@link #acquire}. Cancel the future to stop waiting. */
@@ -106,7 +106,7 @@ public final class MultiLock {
     @CheckReturnValue
     public Optional<MultiLockHandle> tryAcquire() {
         checkBlockingCall(Duration.ZERO);
-        return context.awaitRead("lock", allPaths(), this::tryAcquireAsync);
+        return context.awaitRead("lock", allPaths(), this::tryAcquireAsync).map(AbstractHandle::keptByCaller);
     }
 
     /** Asynchronous version of {@link #tryAcquire()}. */
@@ -121,7 +121,7 @@ public final class MultiLock {
     @CheckReturnValue
     public Optional<MultiLockHandle> tryAcquire(Duration timeout) throws InterruptedException {
         checkBlockingCall(timeout);
-        return context.await(timeout, () -> tryAcquireAsync(timeout));
+        return context.await(timeout, () -> tryAcquireAsync(timeout)).map(AbstractHandle::keptByCaller);
     }
 
     /** Asynchronous version of {@link #tryAcquire(Duration)}. Cancel the future to stop waiting. */

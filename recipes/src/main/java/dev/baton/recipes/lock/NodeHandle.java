@@ -148,8 +148,13 @@ final class NodeHandle extends AbstractHandle implements LockHandle {
     }
 
     @Override
-    void keepSessionUntil(CompletableFuture<?> returned) {
-        context.keepSessionUntil(returned, held::remainsWithSession);
+    List<NodeHandle> nodes() {
+        return List.of(this);
+    }
+
+    @Override
+    CompletableFuture<LostReason> loss() {
+        return held.lost();
     }
 
     @Override
@@ -163,7 +168,7 @@ final class NodeHandle extends AbstractHandle implements LockHandle {
     }
 
     @Override
-    public void release() {
+    void releaseZnodes() {
         held.release();
     }
 

@@ -58,7 +58,7 @@ sealed class QueueLock implements FencedLock permits Mutex {
     @CheckReturnValue
     public LockHandle acquire(Duration timeout) throws InterruptedException {
         context.checkMayLock(path);
-        return context.await(() -> acquireAsync(timeout));
+        return AbstractHandle.keptByCaller(context.await(() -> acquireAsync(timeout)));
     }
 
     @Override
@@ -79,7 +79,7 @@ sealed class QueueLock implements FencedLock permits Mutex {
     @CheckReturnValue
     public Optional<LockHandle> tryAcquire() {
         context.checkMayLock(path);
-        return context.awaitRead("lock", path, this::tryAcquireAsync);
+        return context.awaitRead("lock", path, this::tryAcquireAsync).map(AbstractHandle::keptByCaller);
     }
 
     @Override
@@ -92,7 +92,7 @@ sealed class QueueLock implements FencedLock permits Mutex {
     @CheckReturnValue
     public Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
         context.checkMayLock(path);
-        return context.await(timeout, () -> tryAcquireAsync(timeout));
+        return context.await(timeout, () -> tryAcquireAsync(timeout)).map(AbstractHandle::keptByCaller);
     }
 
     @Override

@@ -48,7 +48,7 @@ abstract class ThreadOwnedLock<H extends DistributedLease> implements Lock {
          * though this client has not been told yet.
          */
         boolean isLost() {
-            if (!handle.remainingLease().isZero()) {
+            if (!handle.remainingLease().isZero() || (handle instanceof AbstractHandle own && own.isAwaitedByClose())) {
                 return false;
             }
             // The verdict is final, so let the client first find out whether its clock was only stepped.

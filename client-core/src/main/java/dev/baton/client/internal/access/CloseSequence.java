@@ -1,5 +1,8 @@
 package dev.baton.client.internal.access;
 
+import java.util.WeakHashMap;
+import java.util.Collections;
+import java.util.Set;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.transport.BackgroundThreads;
@@ -27,7 +30,9 @@ public final class CloseSequence {
 
     // guarded by this
     private final Map<Supplier<CompletableFuture<?>>, BooleanSupplier> steps = new LinkedHashMap<>();
+    private final Set<Thread> closers = Collections.newSetFromMap(new WeakHashMap<>());
     private volatile boolean started;
+    private volatile boolean stepsOver;
 
     public CloseSequence(SessionDriver driver, Duration timeout) {
         this.driver = driver;
@@ -40,6 +45,16 @@ public final class CloseSequence {
 
     public boolean isStarted() {
         return started;
+    }
+
+    /** Returns whether closing has started, but has not reached the session yet. */
+    public boolean isWaiting() {
+        return started && !stepsOver;
+    }
+
+    /** Returns whether a thread has asked for the client to be closed. */
+    public synchronized boolean isClosedBy(Thread thread) {
+        return closers.contains(thread);
     }
 
     /**
@@ -59,6 +74,7 @@ public final class CloseSequence {
     /** Starts closing if it has not started yet. The future completes when the client is closed. */
     public CompletableFuture<Void> start() {
         synchronized (this) {
+            closers.add(Thread.currentThread());
             if (started) {
                 return closed;
             }
@@ -89,7 +105,10 @@ public final class CloseSequence {
                     BackgroundThreads.afterNanos(timeout.toNanos(), () -> driver.execute(() -> stopWaiting(stopped)));
             stopped.whenComplete((done, error) -> timer.cancel(false));
         }
-        stopped.whenComplete((done, error) -> driver.closeAsync().thenRun(() -> closed.complete(null)));
+        stopped.whenComplete((done, error) -> {
+            stepsOver = true;
+            driver.closeAsync().thenRun(() -> closed.complete(null));
+        });
     }
 
     private void stopWaiting(CompletableFuture<Void> stopped) {
@@ -111,7 +130,8 @@ public final class CloseSequence {
             driver.abandon();
         } else {
             LOG.warn(
-                    "closing session 0x{} although a recipe's listener or cleanup has not finished within {} ms",
+                    "closing session 0x{} although a thread has not released its lock, or a recipe's listener or cleanup"
+                            + " has not finished within {} ms. Stop such threads first, or raise the close timeout",
                     session,
                     timeout.toMillis());
         }

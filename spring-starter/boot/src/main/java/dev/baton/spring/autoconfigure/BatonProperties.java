@@ -19,7 +19,7 @@ import org.springframework.util.unit.DataSize;
  * @param connectTimeout Timeout for connecting to a server, including DNS and TLS, and again for the session
  *     request.
  * @param operationTimeout Default timeout for requests.
- * @param closeTimeout Maximum time that closing the client waits for tasks that run under a lock or a leadership, and
+ * @param closeTimeout Maximum time that closing the client waits for threads that work under a lock or a leadership, and
  *     then again for the server to close the session.
  * @param backoff Delay before retrying after all servers have been tried without success.
  * @param maxInFlight Maximum number of outstanding requests.
