@@ -232,7 +232,7 @@ public final class DistributedCounter {
             throw new MalformedValueException(
                     Failures.context("count", path(), client()),
                     "expected " + format.bytes + " bytes for a counter in format " + format + ", but found "
-                            + data.length,
+                            + data.length + "; a counter is not text, so change it only with DistributedCounter.set",
                     null);
         }
         return format.decode(data);

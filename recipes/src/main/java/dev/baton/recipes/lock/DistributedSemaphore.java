@@ -105,8 +105,10 @@ public final class DistributedSemaphore implements AutoCloseable {
 
     /**
      * Returns a semaphore whose limit is stored in a znode. Sends no request. The client watches that znode from the
-     * first use until {@link #close}. The limit has the
-     * format of Curator's {@code SharedCount}: a four-byte big-endian integer.
+     * first use until {@link #close}. {@link #setMaxPermits} writes a four-byte big-endian integer, which is the only format that
+     * Curator's {@code SharedCount} reads. Data that is all printable ASCII, except for a final line break, is text:
+     * digits are that number, and anything else is unreadable. The semaphore then keeps the last limit that it has read.
+     * If there is none, acquisitions fail with {@link dev.baton.recipes.node.MalformedValueException}.
      *
      * <p>Raising the limit admits waiting acquisitions. Lowering it revokes no permits, but no new ones are granted
      * until enough have been released. Acquisitions wait until the client has read the limit.
@@ -156,6 +158,8 @@ public final class DistributedSemaphore implements AutoCloseable {
      *
      * @param newMax the number of permits; 0 blocks all further acquisitions
      * @throws IllegalStateException if this semaphore has a fixed limit
+     * @throws IllegalArgumentException if the number is one of those above 500 million whose four bytes are text.
+     *     {@code Integer.MAX_VALUE} is not
      */
     public void setMaxPermits(int newMax) {
         context.awaitWrite("setMaxPermits", path, () -> setMaxPermitsAsync(newMax));
@@ -169,13 +173,14 @@ public final class DistributedSemaphore implements AutoCloseable {
                     + " is fixed; to make it adjustable, pass a limit path to DistributedSemaphore.on");
         }
         Arguments.atLeast("maxPermits", newMax, 0);
-        return context.call(() -> limitNode.set(newMax));
+        byte[] data = limitNode.encode(newMax);
+        return context.call(() -> limitNode.set(data));
     }
 
     /** Acquires one permit. See {@link #acquire(int, Duration)}. */
     @CheckReturnValue
     public LockHandle acquire(Duration timeout) throws InterruptedException {
-        return context.await(() -> acquireAsync(timeout));
+        return AbstractHandle.keptByCaller(context.await(() -> acquireAsync(timeout)));
     }
 
     /** Asynchronous version of {@link #acquire(Duration)}. Cancel the future to stop waiting. */
@@ -199,7 +204,7 @@ public final class DistributedSemaphore implements AutoCloseable {
      */
     @CheckReturnValue
     public LockHandle acquire(int permits, Duration timeout) throws InterruptedException {
-        return context.await(() -> acquireAsync(permits, timeout));
+        return AbstractHandle.keptByCaller(context.await(() -> acquireAsync(permits, timeout)));
     }
 
     /** Asynchronous version of {@link #acquire(int, Duration)}. Cancel the future to stop waiting. */
@@ -215,7 +220,7 @@ public final class DistributedSemaphore implements AutoCloseable {
     /** Acquires one permit if it is available and no blocked acquisition needs it. */
     @CheckReturnValue
     public Optional<LockHandle> tryAcquire() {
-        return context.awaitRead("tryAcquire", path, () -> tryAcquireAsync());
+        return context.awaitRead("tryAcquire", path, () -> tryAcquireAsync()).map(AbstractHandle::keptByCaller);
     }
 
     /** Asynchronous version of {@link #tryAcquire()}. Cancel the future to stop waiting. */
@@ -230,7 +235,7 @@ public final class DistributedSemaphore implements AutoCloseable {
      */
     @CheckReturnValue
     public Optional<LockHandle> tryAcquire(int permits) {
-        return context.awaitRead("tryAcquire", path, () -> tryAcquireAsync(permits));
+        return context.awaitRead("tryAcquire", path, () -> tryAcquireAsync(permits)).map(AbstractHandle::keptByCaller);
     }
 
     /** Asynchronous version of {@link #tryAcquire(int)}. Cancel the future to stop waiting. */
@@ -242,7 +247,7 @@ public final class DistributedSemaphore implements AutoCloseable {
     /** Acquires one permit if it becomes available before the timeout. See {@link #tryAcquire(int, Duration)}. */
     @CheckReturnValue
     public Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
-        return context.await(timeout, () -> tryAcquireAsync(timeout));
+        return context.await(timeout, () -> tryAcquireAsync(timeout)).map(AbstractHandle::keptByCaller);
     }
 
     /** Asynchronous version of {@link #tryAcquire(Duration)}. Cancel the future to stop waiting. */
@@ -261,7 +266,7 @@ public final class DistributedSemaphore implements AutoCloseable {
      */
     @CheckReturnValue
     public Optional<LockHandle> tryAcquire(int permits, Duration timeout) throws InterruptedException {
-        return context.await(timeout, () -> tryAcquireAsync(permits, timeout));
+        return context.await(timeout, () -> tryAcquireAsync(permits, timeout)).map(AbstractHandle::keptByCaller);
     }
 
     /** Asynchronous version of {@link #tryAcquire(int, Duration)}. Cancel the future to stop waiting. */
@@ -386,8 +391,14 @@ public final class DistributedSemaphore implements AutoCloseable {
         return limitNode == null ? CONSTANT : limitNode.known();
     }
 
-    String limitPath() {
-        return limitNode == null ? path : limitNode.path();
+    String describeWaitForLimit() {
+        return Objects.requireNonNull(limitNode).describeWait();
+    }
+
+    void requireReadableLimit() {
+        if (limitNode != null) {
+            limitNode.requireReadable();
+        }
     }
 
     /** Returns this client's participant that is waiting for a permit at the head of the queue, or null. */

@@ -1,5 +1,6 @@
 package dev.baton.recipes.lock;
 
+import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
@@ -79,7 +80,7 @@ final class PermitAcquisition {
                     .onTimeout(
                             known,
                             Waits.allowingReplies(semaphore.client(), left()),
-                            () -> timeOut("the limit is not known yet: " + semaphore.limitPath()));
+                            () -> timeOut(semaphore.describeWaitForLimit()));
         }
         known.thenRun(this::joinQueue);
         return outcome;
@@ -111,6 +112,12 @@ final class PermitAcquisition {
 
     /** Joins the back of the queue, initially or after losing a znode. */
     private void joinQueue() {
+        try {
+            semaphore.requireReadableLimit();
+        } catch (MalformedValueException e) {
+            fail(e);
+            return;
+        }
         if (!waits) {
             take(null);
             return;

@@ -1,5 +1,6 @@
 package dev.baton.recipes.lock;
 
+import dev.baton.recipes.node.MalformedValueException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -524,5 +525,57 @@ class SemaphoreIT extends RecipeSuite {
 
         assertHeld(closing(DistributedSemaphore.on(client, path + "/permits", path, 5))
                 .acquire(5, LIMIT));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aTypedLimitIsItsNumber(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        client.create(path, bytes("5"), CreateOptions.DEFAULT.withPersistentParents());
+        DistributedSemaphore semaphore = closing(DistributedSemaphore.on(client, path + "-permits", path, 1));
+        semaphore.acquire(5, LIMIT).release();
+
+        for (String typed : List.of("1000", "100\n", "0", "12\r\n", "0007", "2147483647")) {
+            client.setData(path, bytes(typed));
+            await().atMost(LIMIT).until(() -> semaphore.maxPermits() == Integer.parseInt(typed.strip()));
+        }
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void anUnreadableLimitFailsNewInstancesUntilItIsCorrected(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        DistributedSemaphore running = closing(DistributedSemaphore.on(client, path + "-permits", path, 1));
+        running.setMaxPermits(2);
+        running.acquire(2, LIMIT).release();
+
+        for (String typed : List.of("five", "-100", "1e3\n", "10.5", "2147483648", "99999999999999999999", "", "\0")) {
+            client.setData(path, bytes(typed));
+            try (DistributedSemaphore started = DistributedSemaphore.on(client, path + "-permits", path, 1)) {
+                assertThatThrownBy(() -> started.tryAcquire(LIMIT).orElseThrow())
+                        .as(typed)
+                        .isInstanceOf(MalformedValueException.class)
+                        .hasMessageContainingAll(path, "digits", "setMaxPermits");
+                assertThat(running.maxPermits()).isEqualTo(2);
+                started.setMaxPermits(2);
+                started.acquire(2, LIMIT).release();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aLimitWhoseBytesWouldBeTextIsRefused(BackEnd on) {
+        BatonClient client = client(on);
+        DistributedSemaphore semaphore = closing(DistributedSemaphore.on(client, path + "-permits", path, 1));
+
+        assertThatThrownBy(() -> semaphore.setMaxPermits(825_241_648))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("Integer.MAX_VALUE");
+        for (int limit : List.of(10, 53, 1_000_000, 999_999_999, 1_000_000_000, Integer.MAX_VALUE)) {
+            semaphore.setMaxPermits(limit);
+            assertThat(client.getData(path).data()).hasSize(Integer.BYTES);
+            await().atMost(LIMIT).until(() -> semaphore.maxPermits() == limit);
+        }
     }
 }
