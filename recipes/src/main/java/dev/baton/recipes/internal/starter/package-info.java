@@ -1,4 +1,7 @@
-/** What the queues, the scheduler and the load balancer share with the Spring starter. Exported only to the starter. */
+/**
+ * What the queues, the scheduler, the load balancer and the command-line tool share with the Spring starter. Exported
+ * only to the starter.
+ */
 @NullMarked
 package dev.baton.recipes.internal.starter;
 

@@ -3,6 +3,7 @@ package dev.baton.spring.config;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.recipes.config.ConfigRefusedException;
 import dev.baton.recipes.config.ConfigVersion;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 
@@ -15,10 +16,11 @@ sealed interface Reading {
      * The source was read successfully.
      *
      * @param neverFilled whether none of the znodes has ever had data
+     * @param warnings the flaws of a document that do not keep it from being used
      */
-    record Found(Map<String, String> values, boolean neverFilled) implements Reading {
+    record Found(Map<String, String> values, boolean neverFilled, List<String> warnings) implements Reading {
         Found(Map<String, String> values) {
-            this(values, false);
+            this(values, false, List.of());
         }
     }
 

@@ -45,7 +45,7 @@ final class ZnodeProperties {
         // Treat an empty root that has never had children as missing. It may just be a placeholder, created by a script
         // that prepares a new ensemble.
         boolean missing = values.isEmpty() ? root.stat().cversion() == 0 : isStoreWithoutVersions(values);
-        return missing ? new Reading.Missing() : new Reading.Found(values, neverFilled);
+        return missing ? new Reading.Missing() : new Reading.Found(values, neverFilled, List.of());
     }
 
     /** Returns the znode under which a {@code ConfigStore} at this path keeps its versions. */

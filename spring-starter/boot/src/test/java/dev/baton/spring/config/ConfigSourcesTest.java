@@ -338,6 +338,23 @@ class ConfigSourcesTest {
     }
 
     @Test
+    void aDocumentThatDoesNotMeanWhatItShowsLoadsWithAWarning(CapturedOutput output) throws Exception {
+        put("/docs/flawed.yaml", "shop:\n  db: first\n\u00a0\u00a0tax: 19\n");
+        put("/docs/flawed.properties", "shop.tax=19\nshop.tax=7\n");
+
+        try (ConfigurableApplicationContext application = run("baton:/docs/flawed.yaml;/docs/flawed.properties")) {
+            assertThat(application.getEnvironment().getProperty("shop.tax")).isEqualTo("7");
+            assertThat(output)
+                    .contains("/docs/flawed.yaml has a no-break space in line 3")
+                    .contains("/docs/flawed.properties has the key shop.tax more than once");
+
+            put("/docs/flawed.yaml", "shop:\n  db: second\n  na\u200bme: x\n");
+            awaitDb(application, "second");
+            assertThat(output).contains("/docs/flawed.yaml has an invisible character in the key shop.na<U+200B>me");
+        }
+    }
+
+    @Test
     void aZnodeCanHoldADocument(CapturedOutput output) throws Exception {
         put("/docs/shop.yaml", """
                 shop:

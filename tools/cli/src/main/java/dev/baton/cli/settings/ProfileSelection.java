@@ -7,6 +7,7 @@ import dev.baton.cli.output.Printer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -102,7 +103,7 @@ final class ProfileSelection {
 
     private String documentAdvice() {
         String name = file.toString();
-        String document = commonPath + name.substring(name.lastIndexOf('.'));
+        String document = commonPath + name.substring(name.lastIndexOf('.')).toLowerCase(Locale.ROOT);
         return "Replace it with a list of profiles, or store the file as one document, which has no versions:\n"
                 + "  " + baton.commandPrefix() + "create -p -- " + Printer.quoted(document) + " \"$(cat "
                 + Printer.quoted(name) + ")\"\n"

@@ -644,6 +644,51 @@ class RunningServerTest {
     }
 
     @Test
+    void settingsRefuseAFileThatDoesNotMeanWhatItShows() throws Exception {
+        String[][] files = {
+            {"yaml", "shop:\n\u00a0\u00a0tax: 19\n", "no-break space in line 2"},
+            {"yaml", "cities:\n  - Bonn\n   \u00a0- Ulm\n", "no-break space in line 3"},
+            {"yaml", "note: |\n  text\nshop:\n  tax:\u202f19\n", "no-break space in line 4"},
+            {"yaml", "shop:\n  ta\u200bx: 19\n", "shop.ta<U+200B>x"},
+            {"yaml", "shop:\n  tax\u00a0: 19\n", "shop.tax<U+00A0>"},
+            {"yaml", "shop:\n\u3000tax: 19\n", "<U+3000>tax"},
+            {"yaml", "shop:\n  tax: 19\n  tax: 7\n", "shop.tax more than once"},
+            {"yaml", "shop:\n  tax: 19\nshop:\n  name: x\n", "shop more than once"},
+            {"yaml", "shop:\n  tax: 19\nshop.tax: 7\n", "shop.tax more than once"},
+            {"yaml", "shop:\n\tpassword: secret\n", "line 2"},
+            {"properties", "shop.tax\u00a0=19\n", "shop.tax<U+00A0>"},
+            {"properties", "shop.tax=19\nshop.tax: 7\n", "shop.tax more than once"},
+            {"properties", "dir=C:\\users\n", "backslash"}
+        };
+        for (String[] file : files) {
+            Path written = Files.writeString(dir.resolve("flawed." + file[0]), file[1]);
+            run(2, "settings publish /settings/flawed --reason r --file DIR/flawed." + file[0]);
+            assertThat(err.toString())
+                    .contains(written.toString(), file[2])
+                    .doesNotContain("secret")
+                    .hasLineCount(1);
+        }
+        assertThat(client.exists("/settings/flawed")).isEmpty();
+    }
+
+    @Test
+    void settingsAcceptUnusualCharactersWhereTheyAreMeant() throws Exception {
+        String persian = "\u0645\u06cc\u200c\u0634\u0648\u062f";
+        Files.writeString(
+                dir.resolve("MEANT.YAML"),
+                "price: 5\u00a0EUR\nnote: |\n  a\n\n  \u00a0- b\nwords:\n  " + persian + ": x\n  '[St\u00a0Ives]': y\n"
+                        + "list:\n  - name: a\n  - name: b\ntax: 7\n---\ntax: 19\n");
+
+        run(0, "settings publish /settings/meant --reason r --no-wait --file DIR/MEANT.YAML");
+
+        assertThat(ConfigStore.on(client, "/settings/meant").current().values())
+                .containsEntry("price", "5\u00a0EUR")
+                .containsEntry("note", "a\n\n\u00a0- b\n")
+                .containsEntry("tax", "19")
+                .containsKeys("words." + persian, "words[St\u00a0Ives]", "list[1].name");
+    }
+
+    @Test
     void settingsReadNumbersAsSpringDoes() throws Exception {
         Files.writeString(
                 dir.resolve("numbers.yaml"),
