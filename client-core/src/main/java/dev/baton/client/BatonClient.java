@@ -534,10 +534,14 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * moment when no request is in flight, and keeps its session.
      *
      * @param connectString the new servers (see {@link ClientOptions#of(String)}); if it includes a chroot, that must
-     *     be this client's chroot
+     *     be this client's chroot. It must list the servers, rather than begin with {@code dns-srv://}
      */
     public void updateServers(String connectString) {
         ConnectString parsed = ConnectString.parse(connectString);
+        if (parsed.provider() != null) {
+            throw new IllegalArgumentException("cannot switch a running client to " + connectString
+                    + "; create the client with this connect string, and it follows the DNS records by itself");
+        }
         if (!parsed.chroot().isEmpty() && !parsed.chroot().equals(options.chroot())) {
             throw new IllegalArgumentException("cannot change the chroot of a client from '" + options.chroot()
                     + "' to '" + parsed.chroot() + "'");

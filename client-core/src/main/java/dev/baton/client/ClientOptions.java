@@ -2,6 +2,7 @@ package dev.baton.client;
 
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.Durations;
+import dev.baton.data.InternalApi;
 import dev.baton.wire.session.FrameLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +35,8 @@ public final class ClientOptions {
      * Returns the default options for the given servers.
      *
      * @param connectString {@code host:port,host:port/chroot}; the port defaults to 2181, and IPv6 addresses must be
-     *     enclosed in brackets. Extra commas between the servers and around them are ignored
+     *     enclosed in brackets. Extra commas between the servers and around them are ignored. With
+     *     {@code dns-srv://name/chroot}, a {@link DnsSrvHostProvider} looks up the servers
      */
     public static ClientOptions of(String connectString) {
         return new ClientOptions(new Values(ConnectString.parse(connectString), connectString));
@@ -52,8 +54,7 @@ public final class ClientOptions {
         if (!prefix.isEmpty()) {
             Arguments.anyPath(prefix);
         }
-        return new ClientOptions(new Values(new ConnectString(List.of(), prefix), hosts + prefix))
-                .with(v -> v.hostProvider = hosts);
+        return new ClientOptions(new Values(new ConnectString(List.of(), prefix, hosts), hosts + prefix));
     }
 
     /**
@@ -285,9 +286,9 @@ public final class ClientOptions {
         return values.listener;
     }
 
-    /** Returns the host provider, or null if the servers come from the connect string. */
+    /** Returns the host provider, or null if the connect string lists the servers. */
     public @Nullable HostProvider hostProvider() {
-        return values.hostProvider;
+        return values.connect.provider();
     }
 
     /** Returns the servers of the connect string, or an empty list if they come from a {@link HostProvider}. */
@@ -295,11 +296,25 @@ public final class ClientOptions {
         return values.connect.servers();
     }
 
+    /**
+     * Returns the servers of the connect string, or else asks the host provider, which may block.
+     *
+     * @throws IllegalStateException if no server is found
+     */
+    @InternalApi
+    public List<ServerAddress> lookUpServers() {
+        HostProvider provider = hostProvider();
+        List<ServerAddress> found = provider == null ? servers() : provider.servers();
+        if (found.isEmpty()) {
+            throw new IllegalStateException("found no servers for " + connectString());
+        }
+        return found;
+    }
+
     ClientOptions withServers(String connectString) {
         return with(v -> {
             v.connect = ConnectString.parse(connectString);
             v.connectText = connectString;
-            v.hostProvider = null;
         });
     }
 
@@ -348,9 +363,6 @@ public final class ClientOptions {
         @Nullable
         SaslOptions sasl;
 
-        @Nullable
-        HostProvider hostProvider;
-
         Values(ConnectString connect, String connectText) {
             this.connect = connect;
             this.connectText = connectText;
@@ -376,7 +388,6 @@ public final class ClientOptions {
             sasl = that.sasl;
             resolver = that.resolver;
             aclProvider = that.aclProvider;
-            hostProvider = that.hostProvider;
         }
     }
 }

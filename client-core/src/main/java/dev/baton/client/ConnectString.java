@@ -4,22 +4,31 @@ import dev.baton.client.internal.Arguments;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed connect string: {@code host:port,host:port/chroot}, optionally prefixed with {@code zookeeper://}.
+ * A parsed connect string: {@code host:port,host:port/chroot}, optionally prefixed with {@code zookeeper://}, or
+ * {@code dns-srv://name/chroot}.
  *
- * @param servers the servers, at least one
+ * @param servers the servers, at least one unless there is a provider
  * @param chroot the prefix of all of the client's paths, or "" for none
+ * @param provider the source of the servers, or null if they are listed
  */
-record ConnectString(List<ServerAddress> servers, String chroot) {
+record ConnectString(
+        List<ServerAddress> servers,
+        String chroot,
+        @Nullable HostProvider provider) {
     private static final int DEFAULT_PORT = 2181;
     private static final String SCHEME = "zookeeper://";
+    private static final String SRV_SCHEME = "dns-srv://";
 
     static ConnectString parse(String whole) {
         Objects.requireNonNull(whole, "the connect string is null");
-        String text = whole.startsWith(SCHEME) ? whole.substring(SCHEME.length()) : whole;
+        boolean srv = whole.startsWith(SRV_SCHEME);
+        String scheme = srv ? SRV_SCHEME : SCHEME;
+        String text = whole.startsWith(scheme) ? whole.substring(scheme.length()) : whole;
         if (text.contains("://")) {
-            throw wrong(whole, "the only supported prefix is " + SCHEME);
+            throw wrong(whole, "the only supported prefix is " + SCHEME + " or " + SRV_SCHEME + ", at the very start");
         }
         int slash = text.indexOf('/');
         String hosts = slash < 0 ? text : text.substring(0, slash);
@@ -31,6 +40,12 @@ record ConnectString(List<ServerAddress> servers, String chroot) {
         } else if (!chroot.isEmpty()) {
             Arguments.anyPath(chroot);
         }
+        if (srv) {
+            if (!hosts.strip().matches("[\\w-][\\w.-]*")) {
+                throw wrong(whole, SRV_SCHEME + " takes one DNS name, without a port or further servers");
+            }
+            return new ConnectString(List.of(), chroot, DnsSrvHostProvider.of(hosts.strip()));
+        }
         List<ServerAddress> servers = new ArrayList<>();
         for (String item : hosts.split(",", -1)) {
             // Configuration templates often leave extra commas, and ZooKeeper's client ignores them.
@@ -41,7 +56,7 @@ record ConnectString(List<ServerAddress> servers, String chroot) {
         if (servers.isEmpty()) {
             throw wrong(whole, "a server is missing");
         }
-        return new ConnectString(List.copyOf(servers), chroot);
+        return new ConnectString(List.copyOf(servers), chroot, null);
     }
 
     private static ServerAddress server(String item, String whole) {
@@ -105,7 +120,7 @@ record ConnectString(List<ServerAddress> servers, String chroot) {
                     "the connect string contains '@'; pass a user name and a password to ClientOptions.withAuth"
                             + " instead; expected host:port,host:port/chroot");
         }
-        return new IllegalArgumentException(
-                "invalid connect string '" + whole + "': " + why + "; expected host:port,host:port/chroot");
+        return new IllegalArgumentException("invalid connect string '" + whole + "': " + why
+                + "; expected host:port,host:port/chroot or " + SRV_SCHEME + "name/chroot");
     }
 }

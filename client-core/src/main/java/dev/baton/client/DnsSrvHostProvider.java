@@ -7,13 +7,15 @@ import java.util.List;
 import java.util.Objects;
 import javax.naming.Context;
 import javax.naming.NamingException;
+import javax.naming.NoInitialContextException;
 import javax.naming.directory.Attribute;
 import javax.naming.directory.Attributes;
 import javax.naming.directory.InitialDirContext;
 
 /**
  * Discovers servers through the DNS SRV records of a name such as {@code _zookeeper._tcp.example.org}. Priorities and
- * weights are ignored, since every member of an ensemble serves clients.
+ * weights are ignored, since every member of an ensemble serves clients. The name must be fully qualified, because
+ * the JDK applies no search domains to it.
  */
 public final class DnsSrvHostProvider implements HostProvider {
     private static final String SRV = "SRV";
@@ -61,6 +63,10 @@ public final class DnsSrvHostProvider implements HostProvider {
             } finally {
                 dns.close();
             }
+        } catch (NoInitialContextException e) {
+            throw new IllegalStateException(
+                    "cannot look up the SRV records of " + name + ": add the module jdk.naming.dns to the Java runtime",
+                    e);
         } catch (NamingException e) {
             throw new IllegalStateException("cannot look up the SRV records of " + name + ": " + e.getMessage(), e);
         }

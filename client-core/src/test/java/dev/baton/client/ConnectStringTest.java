@@ -67,6 +67,11 @@ class ConnectStringTest {
                 "a:1/x/     | ends with '/'",
                 "a:1/x,b:1/x | the chroot must come after the last server",
                 "http://a:1 | the only supported prefix is zookeeper://",
+                "dns-srv://  | takes one DNS name",
+                "dns-srv:///x | takes one DNS name",
+                "dns-srv://a:2181 | takes one DNS name",
+                "dns-srv://a,b | takes one DNS name",
+                "a:1,dns-srv://b | at the very start",
             })
     void refusesWithAReason(String text, String reason) {
         assertThatThrownBy(() -> ConnectString.parse(text))
@@ -88,5 +93,18 @@ class ConnectStringTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("ClientOptions.withAuth")
                 .hasMessageNotContaining("sec");
+    }
+
+    @Test
+    void srvRecordsSupplyTheServers() {
+        String text = "dns-srv://_zookeeper._tcp.example.org/app/x";
+        for (ClientOptions options : List.of(ClientOptions.of(text), ClientOptions.DEFAULT.withServers(text))) {
+            assertThat(options.hostProvider())
+                    .isInstanceOf(DnsSrvHostProvider.class)
+                    .hasToString("srv:_zookeeper._tcp.example.org");
+            assertThat(options.chroot()).isEqualTo("/app/x");
+            assertThat(options.connectString()).isEqualTo(text);
+            assertThat(options.withServers("a:1").hostProvider()).isNull();
+        }
     }
 }

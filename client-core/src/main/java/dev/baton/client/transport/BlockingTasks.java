@@ -28,6 +28,7 @@ final class BlockingTasks {
     private final Consumer<SessionInput> machine;
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private volatile List<HostPort> lastHosts = List.of();
+    private volatile String lastFailure = "";
 
     /**
      * Runs one SASL step at a time. A step that waits for a slow KDC can outlast its connection, and must neither get
@@ -93,9 +94,14 @@ final class BlockingTasks {
             return List.of();
         }
         try {
-            return List.copyOf(source.get());
+            List<HostPort> hosts = List.copyOf(source.get());
+            lastFailure = "";
+            return hosts;
         } catch (Throwable e) {
-            LOG.warn("cannot get the list of servers, keeping the previous one: {}", e.toString());
+            if (!lastFailure.equals(e.toString())) { // a client without servers asks twice a second
+                lastFailure = e.toString();
+                LOG.warn("cannot get the list of servers, keeping the previous one: {}", lastFailure);
+            }
             return List.of();
         }
     }

@@ -53,12 +53,17 @@ public final class ServerAccess {
 
     /** Returns the chroot of the connect string without its first slash, or an empty string. */
     public String chroot() {
-        return servers().replaceFirst("^(zookeeper://)?[^/]*/?", "");
+        return servers().replaceFirst("^([\\w-]+://)?[^/]*/?", "");
     }
 
-    /** Returns an error message if all servers refuse connections, otherwise null. */
+    /** Returns an error message if all servers refuse connections, or none can be found; otherwise null. */
     public @Nullable String findRefusal() {
-        List<ServerAddress> servers = ServerAddress.parse(servers());
+        List<ServerAddress> servers;
+        try {
+            servers = ServerAddress.parse(servers());
+        } catch (CommandException e) {
+            return e.getMessage();
+        }
         return servers.stream().allMatch(ServerAddress::refusesConnections)
                 ? "No server is listening at "
                         + servers.stream().map(ServerAddress::toString).collect(Collectors.joining(", "))

@@ -24,12 +24,10 @@ public record ServerAddress(String host, int port) {
     private static final String LOOPBACK_ADDRESS = "127\\.[\\d.]+|::1";
     private static final int REFUSAL_MILLIS = 500;
 
-    /** Parses the servers of a connect string. Ignores its chroot. */
+    /** Returns the servers of a connect string, and looks them up if it begins with {@code dns-srv://}. Ignores its chroot. */
     public static List<ServerAddress> parse(String connectString) {
         try {
-            return ClientOptions.of(connectString).servers().stream()
-                    .map(server -> new ServerAddress(server.host(), server.port()))
-                    .toList();
+            return of(ClientOptions.of(connectString));
         } catch (IllegalArgumentException e) {
             if (connectString.indexOf('@') < 0) {
                 throw e;
@@ -38,6 +36,16 @@ public record ServerAddress(String host, int port) {
             throw new IllegalArgumentException(
                     "The connect string must not contain '@': expected host:port,host:port. Pass credentials with --auth.",
                     e);
+        }
+    }
+
+    static List<ServerAddress> of(ClientOptions options) {
+        try {
+            return options.lookUpServers().stream()
+                    .map(server -> new ServerAddress(server.host(), server.port()))
+                    .toList();
+        } catch (IllegalStateException e) {
+            throw new CommandException(ExitCode.NOT_CONNECTED, "Cannot find the servers: " + e.getMessage() + ".");
         }
     }
 

@@ -14,7 +14,7 @@ import org.springframework.util.unit.DataSize;
  * Configuration properties for the client. The descriptions become configuration metadata.
  *
  * @param connectString Server addresses and an optional chroot that is prepended to all paths:
- *     host:port,host:port/chroot.
+ *     host:port,host:port/chroot, or dns-srv://name/chroot for the servers in DNS SRV records.
  * @param sessionTimeout Session timeout to request. The server may negotiate a different value.
  * @param connectTimeout Timeout for connecting to a server, including DNS and TLS, and again for the session
  *     request.

@@ -38,10 +38,15 @@ final class ServerProbe {
 
     /** Probes the first {@code serversMax} servers of a connect string, one after another. */
     List<ProbeResult> look(String connectString, int serversMax) {
-        return ClientOptions.of(connectString).servers().stream()
-                .limit(serversMax)
-                .map(this::look)
-                .toList();
+        try {
+            return ClientOptions.of(connectString).lookUpServers().stream()
+                    .limit(serversMax)
+                    .map(this::look)
+                    .toList();
+        } catch (IllegalStateException e) {
+            return List.of(new ProbeResult(
+                    connectString, ProbeResult.Kind.UNKNOWN_HOST, "cannot be resolved (" + e.getMessage() + ")"));
+        }
     }
 
     private ProbeResult look(ServerAddress target) {

@@ -99,19 +99,21 @@ final class ImportedServersCheck implements BeanFactoryInitializer<ListableBeanF
      * The parsed address of an ensemble.
      *
      * @param servers the servers; empty if a host provider supplies them
+     * @param srvName the connect string without its chroot if it begins with {@code dns-srv://}, and otherwise empty
      */
-    private record Address(List<ServerAddress> servers, String chroot) {
+    private record Address(List<ServerAddress> servers, String srvName, String chroot) {
         private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "::1");
 
         static Address parse(String connectString) {
             ClientOptions options = ClientOptions.of(connectString);
-            return new Address(options.servers(), options.chroot());
+            String srvName = options.servers().isEmpty() ? connectString.replaceFirst("(?<=[^:/])/.*", "") : "";
+            return new Address(options.servers(), srvName, options.chroot());
         }
 
         static Address of(BatonClient client) {
             RecipeContext context = RecipeContext.of(client);
             String root = context.serverPath("/");
-            return new Address(context.initialServers(), root.equals("/") ? "" : root);
+            return new Address(context.initialServers(), "", root.equals("/") ? "" : root);
         }
 
         /**
@@ -119,10 +121,13 @@ final class ImportedServersCheck implements BeanFactoryInitializer<ListableBeanF
          * server in common is enough.
          */
         boolean mayBeSameAs(Address other) {
-            return chroot.equals(other.chroot) && (servers.isEmpty() || !Collections.disjoint(names(), other.names()));
+            return chroot.equals(other.chroot) && (names().isEmpty() || !Collections.disjoint(names(), other.names()));
         }
 
         private List<String> names() {
+            if (!srvName.isEmpty()) {
+                return List.of(srvName.toLowerCase(Locale.ROOT));
+            }
             return servers.stream()
                     .map(server -> LOOPBACK.contains(server.host())
                             ? "localhost:" + server.port()
@@ -132,7 +137,7 @@ final class ImportedServersCheck implements BeanFactoryInitializer<ListableBeanF
 
         @Override
         public String toString() {
-            return servers.stream().map(ServerAddress::toString).collect(Collectors.joining(",", "", chroot));
+            return servers.stream().map(ServerAddress::toString).collect(Collectors.joining(",", srvName, chroot));
         }
     }
 }

@@ -61,7 +61,8 @@ class ImportedServersCheckTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"127.0.0.1:PORT/test", "127.0.0.1:PORT", "127.0.0.1:1/prod"})
+    @ValueSource(
+            strings = {"127.0.0.1:PORT/test", "127.0.0.1:PORT", "127.0.0.1:1/prod", "dns-srv://_zk._tcp.invalid/prod"})
     void otherConnectionDetailsFailStartupBeforeAnyBeanUsesTheConfiguration(String address) {
         assertThatThrownBy(() -> runWithDetails(address))
                 .hasMessageContaining("BatonConnectionDetails")
