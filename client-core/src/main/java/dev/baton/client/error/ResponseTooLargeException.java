@@ -10,7 +10,7 @@ public final class ResponseTooLargeException extends BatonException {
     public ResponseTooLargeException(ErrorContext context, Applied applied, long sizeBytes, int limitBytes) {
         super(
                 context + ": the reply is " + sizeBytes + " bytes, which exceeds the client's limit of " + limitBytes
-                        + "; split the znode's children or data, or raise maxFrameBytes",
+                        + "; split the znode's children or data, or raise maxFrameBytes and, on ZooKeeper, the servers' jute.maxbuffer",
                 context,
                 applied,
                 null);

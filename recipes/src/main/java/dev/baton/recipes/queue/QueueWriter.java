@@ -87,10 +87,11 @@ final class QueueWriter {
         int frameBytes = RecipeContext.of(client).maxFrameBytes();
         long listable = frameBytes * 9L / 10 / (prefixLength + NAME_OVERHEAD_BYTES);
         if (maxItems > listable - maxRestored) {
-            throw new IllegalArgumentException("maxItems of the queue " + path + " is " + maxItems
-                    + (maxRestored == 0 ? "" : ", and a requeue can add maxDeadLetters=" + maxRestored)
-                    + ", but a consumer can list only " + listable + " items with maxFrameBytes=" + frameBytes
-                    + "; lower the limit, split the queue, or raise maxFrameBytes in all its clients");
+            throw new IllegalArgumentException(
+                    "maxItems of the queue " + path + " is " + maxItems
+                            + (maxRestored == 0 ? "" : ", and a requeue can add maxDeadLetters=" + maxRestored)
+                            + ", but a consumer can list only " + listable + " items with maxFrameBytes=" + frameBytes
+                            + "; lower the limit, split the queue, or raise maxFrameBytes in all its clients and, on ZooKeeper, the servers' jute.maxbuffer");
         }
         this.context = RecipeContext.of(client);
         this.client = client;
