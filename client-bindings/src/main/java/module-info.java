@@ -3,7 +3,6 @@
 @SuppressWarnings({"requires-automatic", "module"})
 module dev.baton.bindings {
     requires transitive dev.baton.client;
-    requires org.slf4j;
     requires static transitive java.sql;
     // Not transitive, or an application would need all of these to compile.
     requires static dev.baton.recipes;

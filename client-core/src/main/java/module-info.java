@@ -26,6 +26,7 @@ module dev.baton.client {
     exports dev.baton.client.internal to
             dev.baton.bindings,
             dev.baton.recipes,
+            dev.baton.spring,
             dev.baton.testing;
     exports dev.baton.client.internal.mirror to
             dev.baton.recipes;

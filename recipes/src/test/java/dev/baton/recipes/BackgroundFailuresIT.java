@@ -177,6 +177,24 @@ class BackgroundFailuresIT extends RecipeSuite {
         assertThat(queue.purgeDeadLetters()).isOne();
     }
 
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void theWarningsOfADeadLetterAreSingleLinesAndEndWithACommandThatCanBePasted(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        String name = path + "/Bob's mail; $HOME";
+        limit(client, name + "-dead", "byteHardLimit=1;countHardLimit=-1");
+        WorkQueue<String> queue =
+                closing(WorkQueue.on(client, name, DataCodec.utf8(), WorkQueueOptions.DEFAULT.withMaxAttempts(1)));
+        queue.put("item");
+
+        queue.take(LIMIT).fail(new IllegalStateException("first\nWARN second\r\nthird"));
+
+        awaitWarning(name, "is now a dead letter");
+        assertThat(log.warningsWith(name))
+                .allSatisfy(warning -> assertThat(warning).hasLineCount(1))
+                .anyMatch(warning -> warning.endsWith("baton queues --requeue '" + path + "/Bob'\\''s mail; $HOME'"));
+    }
+
     private void limit(BatonClient client, String node, String hardLimits) throws Exception {
         assumeFalse(System.getProperty("baton.zookeeper.jars", "").contains("3.6."), "3.6 has no hard quotas");
         String quota = "/zookeeper/quota" + node;

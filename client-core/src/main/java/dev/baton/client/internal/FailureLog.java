@@ -63,6 +63,13 @@ public final class FailureLog {
         }
     }
 
+    /** Like {@link #warn(String)}, with a command. It ends the line, so that nothing else is pasted with it. */
+    public void warn(String message, String command) {
+        if (shouldWarn(false)) {
+            log.warn("{} path={}; run: {}", message, path, command);
+        }
+    }
+
     private static boolean isRoutine(Throwable error) {
         return error instanceof NoNodeException
                 || error instanceof NodeExistsException

@@ -1,5 +1,6 @@
 package dev.baton.client.internal;
 
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,11 +11,14 @@ import org.slf4j.spi.LocationAwareLogger;
 
 /**
  * A logger that drops a message if the log backend throws. Otherwise a log line could stop the client. Messages have
- * SLF4J's format, with an optional exception as the last argument.
+ * SLF4J's format, with an optional exception as the last argument. Each message is one line, whatever its arguments
+ * contain; only that exception's stack trace follows it.
  *
  * <p>It uses only what SLF4J 1.7 has, because many applications pin that version.
  */
 public final class SafeLogger {
+    private static final Pattern CONTROLS = Pattern.compile("[\\p{Cc}\\u2028\\u2029]+");
+
     private final Logger backend;
 
     SafeLogger(Logger backend) {
@@ -29,6 +33,11 @@ public final class SafeLogger {
     /** Returns the logger of a public class that the caller must not depend on. */
     public static SafeLogger of(String className) {
         return new SafeLogger(LoggerFactory.getLogger(className));
+    }
+
+    /** Replaces line breaks and other control characters, with which a name or an error could forge a log line. */
+    public static String oneLine(String text) {
+        return CONTROLS.matcher(text).replaceAll(" ");
     }
 
     public void trace(String format, @Nullable Object... arguments) {
@@ -61,19 +70,20 @@ public final class SafeLogger {
             if (!isEnabled(level)) {
                 return;
             }
+            FormattingTuple formatted = MessageFormatter.arrayFormat(format, arguments);
+            String line = oneLine(formatted.getMessage());
+            Throwable error = formatted.getThrowable();
             if (backend instanceof LocationAwareLogger located) {
-                // The backend skips this class when it looks for the caller. Some backends ignore the arguments here.
-                FormattingTuple line = MessageFormatter.arrayFormat(format, arguments);
-                located.log(
-                        null, SafeLogger.class.getName(), level.toInt(), line.getMessage(), null, line.getThrowable());
+                // The backend skips this class when it looks for the caller.
+                located.log(null, SafeLogger.class.getName(), level.toInt(), line, null, error);
                 return;
             }
             switch (level) {
-                case ERROR -> backend.error(format, arguments);
-                case WARN -> backend.warn(format, arguments);
-                case INFO -> backend.info(format, arguments);
-                case DEBUG -> backend.debug(format, arguments);
-                case TRACE -> backend.trace(format, arguments);
+                case ERROR -> backend.error(line, error);
+                case WARN -> backend.warn(line, error);
+                case INFO -> backend.info(line, error);
+                case DEBUG -> backend.debug(line, error);
+                case TRACE -> backend.trace(line, error);
             }
         } catch (Throwable e) {
             // logging itself failed, so there is nowhere to report this

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.slf4j.event.Level;
 import org.slf4j.event.SubstituteLoggingEvent;
+import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.helpers.SubstituteLogger;
 
 class FailureLogTest {
@@ -50,5 +51,14 @@ class FailureLogTest {
         assertThat(warnings()).isZero();
         failEverySecond(30, ROUTINE);
         assertThat(warnings()).isEqualTo(1);
+    }
+
+    @Test
+    void aWarningIsOneLineWhateverItsErrorContains() {
+        log.failed("cannot work", new IllegalStateException("ERROR: no table\r\n  Position: 15\u2028{}\033[2K"));
+
+        SubstituteLoggingEvent event = events.remove();
+        assertThat(MessageFormatter.basicArrayFormat(event.getMessage(), event.getArgumentArray()))
+                .endsWith("ERROR: no table   Position: 15 {} [2K");
     }
 }

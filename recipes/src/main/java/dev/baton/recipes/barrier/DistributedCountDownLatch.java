@@ -125,7 +125,8 @@ public final class DistributedCountDownLatch {
         if (data.length != Long.BYTES) {
             throw new MalformedValueException(
                     Failures.context(operation, updater.path(), client()),
-                    "expected " + Long.BYTES + " bytes for a latch, but found " + data.length + "; a count is not text, so change it only with setCount",
+                    "expected " + Long.BYTES + " bytes for a latch, but found " + data.length
+                            + "; a count is not text, so change it only with setCount",
                     null);
         }
         return ByteBuffer.wrap(data).getLong();

@@ -1,15 +1,15 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.recipes.internal.node.Failures;
-import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.Applied;
-import java.util.List;
+import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.DistributedLease;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
+import dev.baton.recipes.internal.node.Failures;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -79,8 +79,7 @@ abstract class AbstractHandle implements DistributedLease {
         return !notInUse.isDone()
                 && nodes().stream()
                         .allMatch(node -> node.held.remainingNanos() > 0
-                                || (node.held.remainsWithSession()
-                                        && node.context.isKeepingSession(node.sessionId())));
+                                || (node.held.remainsWithSession() && node.context.isKeepingSession(node.sessionId())));
     }
 
     public final void release() {

@@ -235,7 +235,8 @@ public final class DistributedSemaphore implements AutoCloseable {
      */
     @CheckReturnValue
     public Optional<LockHandle> tryAcquire(int permits) {
-        return context.awaitRead("tryAcquire", path, () -> tryAcquireAsync(permits)).map(AbstractHandle::keptByCaller);
+        return context.awaitRead("tryAcquire", path, () -> tryAcquireAsync(permits))
+                .map(AbstractHandle::keptByCaller);
     }
 
     /** Asynchronous version of {@link #tryAcquire(int)}. Cancel the future to stop waiting. */

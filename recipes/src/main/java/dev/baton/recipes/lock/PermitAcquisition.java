@@ -1,6 +1,5 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
@@ -14,6 +13,7 @@ import dev.baton.recipes.internal.contention.HeldNode;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
+import dev.baton.recipes.node.MalformedValueException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -479,11 +479,13 @@ final class JobMachine {
         // Among the instances on which the run has failed, the one that tried longest ago goes first.
         long millis = RetryBackoff.YIELD_MILLIS / Math.max(1, failed.attempt() - own.attempt() + 1);
         // This may be the only instance, so leave time to start the retry.
-        return Math.min(millis, (retryDeadline(state, nowMillis) - state.control().retryMillis()) / 2);
+        return Math.min(
+                millis, (retryDeadline(state, nowMillis) - state.control().retryMillis()) / 2);
     }
 
     private boolean isRetryTooLate(JobState state, long nowMillis) {
-        return retryDeadline(state, nowMillis) <= Math.max(nowMillis, state.control().retryMillis());
+        return retryDeadline(state, nowMillis)
+                <= Math.max(nowMillis, state.control().retryMillis());
     }
 
     /** Returns whether a retry is pending that no other run may replace, because each scheduled time has to run. */

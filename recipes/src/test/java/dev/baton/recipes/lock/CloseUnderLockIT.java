@@ -115,7 +115,8 @@ class CloseUnderLockIT extends RecipeSuite {
                 client -> semaphore(client).tryAcquire(LIMIT).orElseThrow(),
                 client -> semaphore(client).tryAcquire(3, LIMIT).orElseThrow(),
                 client -> readWrite(client).readLock().acquire(LIMIT),
-                client -> readWrite(client).downgrade(readWrite(client).writeLock().acquire(LIMIT)))) {
+                client -> readWrite(client)
+                        .downgrade(readWrite(client).writeLock().acquire(LIMIT)))) {
             assertKeptUntilRelease(on, acquisition);
         }
     }

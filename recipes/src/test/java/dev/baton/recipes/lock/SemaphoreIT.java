@@ -1,6 +1,5 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.recipes.node.MalformedValueException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -17,6 +16,7 @@ import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.RecipeSuite;
+import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.FaultProxy.Direction;
 import dev.baton.testing.harness.BackEnd;

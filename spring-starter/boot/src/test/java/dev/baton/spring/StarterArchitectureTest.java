@@ -3,6 +3,7 @@ package dev.baton.spring;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.constructors;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -16,6 +17,7 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.InternalApi;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 
 /**
@@ -105,8 +108,12 @@ class StarterArchitectureTest {
         };
         noClasses()
                 .should()
-                .dependOnClassesThat(resideInAPackage("dev.baton..").and(not(resideInAnyPackage(api))))
+                .dependOnClassesThat(resideInAPackage("dev.baton..")
+                        .and(not(resideInAnyPackage(api)))
+                        .and(not(type(SafeLogger.class))))
                 .check(STARTER);
+        // SafeLogger keeps each message on one line.
+        noClasses().should().dependOnClassesThat(type(LoggerFactory.class)).check(STARTER);
         noClasses().should().dependOnClassesThat(resideInAPackage("io.netty..")).check(STARTER);
     }
 

@@ -1,17 +1,17 @@
 package dev.baton.client.internal.access;
 
-import java.util.WeakHashMap;
-import java.util.Collections;
-import java.util.Set;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.transport.BackgroundThreads;
 import dev.baton.client.transport.SessionDriver;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

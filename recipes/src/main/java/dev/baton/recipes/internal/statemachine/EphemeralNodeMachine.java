@@ -1,7 +1,7 @@
 package dev.baton.recipes.internal.statemachine;
 
-import dev.baton.wire.op.SetData;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
+import dev.baton.wire.op.SetData;
 import dev.baton.wire.path.ZnodePath;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,7 +1,6 @@
 package dev.baton.spring.actuator;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import dev.baton.client.internal.SafeLogger;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.EndpointId;
 import org.springframework.boot.actuate.endpoint.Operation;
@@ -14,7 +13,7 @@ import org.springframework.core.env.Environment;
  * {@code enabled=true} for that, although applications set it just to see an endpoint.
  */
 record BatonEndpointAccess(Environment environment) {
-    private static final Logger LOG = LoggerFactory.getLogger(BatonEndpoint.class);
+    private static final SafeLogger LOG = SafeLogger.of(BatonEndpoint.class);
     private static final String ACCESS = "management.endpoint.baton.access";
 
     /** Returns a filter that applies in addition to Spring Boot's, so it can open nothing. */

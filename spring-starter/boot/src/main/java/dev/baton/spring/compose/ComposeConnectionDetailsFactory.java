@@ -1,12 +1,11 @@
 package dev.baton.spring.compose;
 
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.BatonConnectionDetails;
 import dev.baton.spring.internal.ServiceConnectionDetails;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.docker.compose.core.RunningService;
 import org.springframework.boot.docker.compose.service.connection.DockerComposeConnectionDetailsFactory;
 import org.springframework.boot.docker.compose.service.connection.DockerComposeConnectionSource;
@@ -17,7 +16,7 @@ import org.springframework.boot.ssl.SslBundle;
  * another image, set the label {@code org.springframework.boot.service-connection} to {@code zookeeper}.
  */
 final class ComposeConnectionDetailsFactory extends DockerComposeConnectionDetailsFactory<BatonConnectionDetails> {
-    private static final Logger LOG = LoggerFactory.getLogger(ComposeConnectionDetailsFactory.class);
+    private static final SafeLogger LOG = SafeLogger.of(ComposeConnectionDetailsFactory.class);
     private static final String LABEL = "org.springframework.boot.service-connection";
     private static final String SSL_LABELS = "org.springframework.boot.sslbundle.";
 

@@ -1,6 +1,7 @@
 package dev.baton.spring.config;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.lock.LockOwner;
 import dev.baton.spring.config.BatonPropertySource.Imported;
 import dev.baton.spring.internal.CoalescedTask;
@@ -12,8 +13,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.ConfigurableEnvironment;
 
@@ -22,7 +21,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * interval after it, are combined into one more refresh. After a reconnect, everything is compared again.
  */
 final class ConfigFollower implements SmartLifecycle {
-    private static final Logger LOG = LoggerFactory.getLogger(ConfigFollower.class);
+    private static final SafeLogger LOG = SafeLogger.of(ConfigFollower.class);
     private static final Duration GATHER = Duration.ofMillis(50);
 
     private final BatonClient client;
@@ -139,6 +138,9 @@ final class ConfigFollower implements SmartLifecycle {
                 Reading reading = readings.apply(source.from()).after(source.values());
                 if (reading instanceof Reading.Found found) {
                     latest.put(source.from(), found.values());
+                    if (!found.values().equals(source.values())) {
+                        found.warnings().forEach(warning -> LOG.warn("{}", warning));
+                    }
                 } else if (reading instanceof Reading.Rejected rejected) {
                     refusals.refuse(source.from(), rejected.problem());
                 } else if (reading instanceof Reading.Missing

@@ -1,5 +1,6 @@
 package dev.baton.spring.config;
 
+import dev.baton.client.internal.SafeLogger;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -7,12 +8,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The changes to the imported configuration that this instance has refused. Thread-safe. */
 public final class ConfigRefusals {
-    private static final Logger LOG = LoggerFactory.getLogger(ConfigRefusals.class);
+    private static final SafeLogger LOG = SafeLogger.of(ConfigRefusals.class);
 
     private final Map<ConfigSource, Refusal> latest = new ConcurrentHashMap<>();
     private final AtomicLong count = new AtomicLong();

@@ -1,5 +1,6 @@
 package dev.baton.spring.config;
 
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.spring.internal.ConfigChangeListener;
 import java.util.Collection;
 import java.util.HashMap;
@@ -10,8 +11,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -23,7 +22,7 @@ import org.springframework.core.env.StandardEnvironment;
  * not at all, and is tried out before any other thread can see it.
  */
 final class EnvironmentUpdate {
-    private static final Logger LOG = LoggerFactory.getLogger(EnvironmentUpdate.class);
+    private static final SafeLogger LOG = SafeLogger.of(EnvironmentUpdate.class);
 
     private final ConfigurableApplicationContext context;
     private final @Nullable RefreshListener listener;

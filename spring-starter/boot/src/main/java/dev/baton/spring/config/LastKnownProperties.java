@@ -1,5 +1,6 @@
 package dev.baton.spring.config;
 
+import dev.baton.client.internal.SafeLogger;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.Writer;
@@ -12,12 +13,10 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Keeps a local copy of each source's properties, so that the application can start without a server. */
 final class LastKnownProperties {
-    private static final Logger LOG = LoggerFactory.getLogger(LastKnownProperties.class);
+    private static final SafeLogger LOG = SafeLogger.of(LastKnownProperties.class);
 
     private final @Nullable Path dir;
 

@@ -1,11 +1,10 @@
 package dev.baton.spring.config;
 
+import dev.baton.client.internal.SafeLogger;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -22,7 +21,7 @@ import org.springframework.core.env.Environment;
  * takes one back, and it ignores logger groups. Thread-safe.
  */
 final class LogLevels {
-    private static final Logger LOG = LoggerFactory.getLogger(LogLevels.class);
+    private static final SafeLogger LOG = SafeLogger.of(LogLevels.class);
     private static final String ROOT = LoggingSystem.ROOT_LOGGER_NAME;
 
     private final Environment environment;

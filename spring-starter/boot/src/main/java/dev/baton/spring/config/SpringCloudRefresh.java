@@ -1,5 +1,6 @@
 package dev.baton.spring.config;
 
+import dev.baton.client.internal.SafeLogger;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -7,8 +8,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.bind.BindMethod;
@@ -31,7 +30,7 @@ import org.springframework.util.StringUtils;
  * {@code @RefreshScope} beans.
  */
 final class SpringCloudRefresh implements RefreshListener {
-    private static final Logger LOG = LoggerFactory.getLogger(SpringCloudRefresh.class);
+    private static final SafeLogger LOG = SafeLogger.of(SpringCloudRefresh.class);
     private static final String EXCLUSIONS = "baton immutable beans";
     private static final String EXCLUDED = "spring.cloud.refresh.never-refreshable";
     private static final String EXCLUDED_BY_DEFAULT = "com.zaxxer.hikari.HikariDataSource";

@@ -1,6 +1,7 @@
 package dev.baton.spring.config;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.StartupClient;
 import dev.baton.spring.config.BatonPropertySource.Imported;
@@ -54,13 +55,17 @@ final class StartupReader {
         Map<ConfigSource, Reading> all = readAll();
         List<String> paths = sources.stream().map(ConfigSource::path).toList();
         if (sources.get(0).kind() == ConfigSource.Kind.CONTEXT && isEmpty(all)) {
-            log.warn("the servers have no properties at " + paths
+            warn("the servers have no properties at " + paths
                     + ". Check baton.config.root, spring.application.name and the chroot of "
                     + startup.connectString());
         } else if (isEmpty(all) && all.values().stream().anyMatch(Reading.Found.class::isInstance)) {
-            log.warn("the servers have no properties at " + paths);
+            warn("the servers have no properties at " + paths);
         }
         return sources.stream().collect(Collectors.toMap(source -> source, source -> valuesOf(source, all)));
+    }
+
+    private void warn(String message) {
+        log.warn(SafeLogger.oneLine(message));
     }
 
     private static boolean isEmpty(Map<ConfigSource, Reading> all) {
@@ -80,6 +85,7 @@ final class StartupReader {
         }
         Reading reading = Objects.requireNonNull(all.get(source)).after(copy.orElse(Map.of()));
         if (reading instanceof Reading.Found found) {
+            found.warnings().forEach(this::warn);
             // a completely empty configuration is probably an accident, so keep the previous copy
             return new Imported(found.values(), startup.connectString(), !isEmpty(all) || copy.isEmpty());
         }
@@ -110,7 +116,7 @@ final class StartupReader {
                     : "nothing is stored there";
         }
         if (copy.isPresent()) {
-            log.warn("starting with the last known copy of " + source.path() + ": " + problem
+            warn("starting with the last known copy of " + source.path() + ": " + problem
                     + (reading instanceof Reading.Missing
                             ? ". If it was removed on purpose, delete " + source.fileName()
                                     + " in baton.config.last-known-dir"
@@ -118,7 +124,7 @@ final class StartupReader {
             return new Imported(copy.get(), startup.connectString(), false);
         }
         if (location.isOptional()) {
-            log.warn("starting without the configuration at " + source.path() + ": " + problem + damage);
+            warn("starting without the configuration at " + source.path() + ": " + problem + damage);
             return Imported.NOTHING;
         }
         throw failure(source, problem + damage, damage.isEmpty() ? action : "Restore or delete the copy. " + action);
@@ -134,7 +140,7 @@ final class StartupReader {
 
     private Map<ConfigSource, Reading> readAll() {
         if (!startup.encryptedProperties().isEmpty()) {
-            log.warn("spring.config.import cannot decrypt " + startup.encryptedProperties()
+            warn("spring.config.import cannot decrypt " + startup.encryptedProperties()
                     + ", and uses the values as they are. Pass the plain text in environment variables instead");
         }
         try (BatonClient client = startup.connect()) {

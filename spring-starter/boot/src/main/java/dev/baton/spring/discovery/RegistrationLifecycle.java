@@ -1,12 +1,11 @@
 package dev.baton.spring.discovery;
 
+import dev.baton.client.internal.SafeLogger;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
@@ -33,7 +32,7 @@ import org.springframework.core.annotation.Order;
  * </ul>
  */
 final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifecycle {
-    private static final Logger LOG = LoggerFactory.getLogger(RegistrationLifecycle.class);
+    private static final SafeLogger LOG = SafeLogger.of(RegistrationLifecycle.class);
 
     /** How long to wait for the znode to be deleted after the drain time has elapsed. */
     private static final Duration END_TIMEOUT = Duration.ofSeconds(2);

@@ -5,14 +5,13 @@ import dev.baton.client.error.BatonException;
 import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.AddWatchMode;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.spring.internal.CoalescedTask;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
@@ -22,7 +21,7 @@ import org.springframework.context.SmartLifecycle;
  * an instance changes, so that, for example, Spring Cloud Gateway updates its routes.
  */
 final class ServiceCatalog implements SmartLifecycle {
-    private static final Logger LOG = LoggerFactory.getLogger(ServiceCatalog.class);
+    private static final SafeLogger LOG = SafeLogger.of(ServiceCatalog.class);
     private static final Duration GATHER = Duration.ofMillis(50);
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final Duration FIRST_WAIT = Duration.ofSeconds(1);

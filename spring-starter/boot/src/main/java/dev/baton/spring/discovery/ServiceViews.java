@@ -2,6 +2,7 @@ package dev.baton.spring.discovery;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceViewOptions;
@@ -18,8 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
@@ -34,7 +33,7 @@ import org.springframework.cloud.client.ServiceInstance;
 final class ServiceViews implements AutoCloseable {
     static final int MAX_UNKNOWN = 100;
 
-    private static final Logger LOG = LoggerFactory.getLogger(ServiceViews.class);
+    private static final SafeLogger LOG = SafeLogger.of(ServiceViews.class);
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     private final BatonClient client;

@@ -1,5 +1,6 @@
 package dev.baton.spring.fence;
 
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.InternalApi;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -11,8 +12,6 @@ import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.RawTargetAccess;
 import org.springframework.aop.framework.AopConfigException;
@@ -33,7 +32,7 @@ import org.springframework.util.ClassUtils;
  * where it can, so that casts and injection by that class work. It comes before the proxies of other post-processors.
  */
 final class DataSourceProxies implements SmartInstantiationAwareBeanPostProcessor, PriorityOrdered {
-    private static final Logger LOG = LoggerFactory.getLogger(DataSourceProxies.class);
+    private static final SafeLogger LOG = SafeLogger.of(DataSourceProxies.class);
 
     private final ConfigurableBeanFactory beans;
 

@@ -3,6 +3,7 @@ package dev.baton.spring.fence;
 import static dev.baton.spring.fence.BatonFenceProperties.MANAGERS;
 
 import dev.baton.bindings.jdbc.JdbcFence;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.jdbc.ManagedDataSource;
 import dev.baton.spring.transaction.Fence;
@@ -19,8 +20,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
@@ -29,7 +28,7 @@ import org.springframework.transaction.TransactionManager;
 
 /** Creates a {@link TableFence} for each transaction manager, and removes unused rows from the fence tables. */
 final class TableFences implements Fence.Factory, SmartLifecycle {
-    private static final Logger LOG = LoggerFactory.getLogger(TableFences.class);
+    private static final SafeLogger LOG = SafeLogger.of(TableFences.class);
     private static final long SHUTDOWN_WAIT_SECONDS = 5;
 
     private final ListableBeanFactory beans;

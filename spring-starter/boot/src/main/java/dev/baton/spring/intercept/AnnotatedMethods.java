@@ -1,11 +1,10 @@
 package dev.baton.spring.intercept;
 
+import dev.baton.client.internal.SafeLogger;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotationUtils;
 
@@ -14,7 +13,7 @@ import org.springframework.core.annotation.AnnotationUtils;
  * a prototype or request-scoped bean. Thread-safe.
  */
 public final class AnnotatedMethods<A extends Annotation> {
-    private static final Logger LOG = LoggerFactory.getLogger(AnnotatedMethods.class);
+    private static final SafeLogger LOG = SafeLogger.of(AnnotatedMethods.class);
 
     private final Class<A> annotation;
     private final Map<Class<?>, Map<Method, A>> byClass = new ConcurrentHashMap<>();

@@ -1,5 +1,6 @@
 package dev.baton.spring.intercept;
 
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.spring.intercept.MethodBody.Call;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,13 +21,11 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 
 /** The bytecode of a bean's class, its supertypes and their nested classes, which is read on demand. */
 final class BeanCode {
-    private static final Logger LOG = LoggerFactory.getLogger(BeanCode.class);
+    private static final SafeLogger LOG = SafeLogger.of(BeanCode.class);
     private static final String INJECTION = "Autowired|Inject|Resource";
     private static final Members NONE = new Members(Map.of(), Map.of());
 

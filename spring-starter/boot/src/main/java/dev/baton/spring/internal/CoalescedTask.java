@@ -1,5 +1,6 @@
 package dev.baton.spring.internal;
 
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -7,15 +8,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a task on a separate thread, coalescing requests. All requests that arrive before a run begins share that run. A
  * request that arrives during a run causes one more run. Thread-safe.
  */
 public final class CoalescedTask implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(CoalescedTask.class);
+    private static final SafeLogger LOG = SafeLogger.of(CoalescedTask.class);
 
     private static final int END_SECONDS = 5;
 

@@ -3,6 +3,7 @@ package dev.baton.spring.jdbc;
 import dev.baton.bindings.jdbc.OutdatedTableException;
 import dev.baton.bindings.jdbc.internal.databases.Databases;
 import dev.baton.bindings.jdbc.internal.databases.SqlErrors;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.SchemaInitialization;
 import java.sql.Connection;
@@ -14,14 +15,12 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.jdbc.core.JdbcOperations;
 
 /** Creates or checks the table of the fence, or those of the outbox, in one database. Thread-safe. */
 public final class RequiredTable {
-    private static final Logger LOG = LoggerFactory.getLogger(RequiredTable.class);
+    private static final SafeLogger LOG = SafeLogger.of(RequiredTable.class);
 
     private final String kind;
     private final DataSource source;

@@ -1,5 +1,6 @@
 package dev.baton.spring.lock;
 
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.lock.LockHandle;
 import io.micrometer.observation.Observation;
@@ -7,8 +8,6 @@ import io.micrometer.observation.ObservationRegistry;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -28,7 +27,7 @@ final class LockObservations {
     /** A no-op instance that creates no observations. */
     static final LockObservations NONE = new LockObservations(() -> ObservationRegistry.NOOP, new LockNames(false));
 
-    private static final Logger LOG = LoggerFactory.getLogger(LockObservations.class);
+    private static final SafeLogger LOG = SafeLogger.of(LockObservations.class);
 
     private final Supplier<ObservationRegistry> registry;
     private final LockNames names;

@@ -1,5 +1,6 @@
 package dev.baton.spring.queue;
 
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.intercept.Annotated;
 import dev.baton.spring.transaction.Transactions;
@@ -14,8 +15,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -32,7 +31,7 @@ import org.springframework.util.ClassUtils;
  * <p>It never turns the outbox on, because a release that drops its last call would then strand the waiting tasks.
  */
 final class OutboxCheck implements SmartInitializingSingleton {
-    private static final Logger LOG = LoggerFactory.getLogger(OutboxCheck.class);
+    private static final SafeLogger LOG = SafeLogger.of(OutboxCheck.class);
     private static final String TEMPLATE = QueueTemplate.class.getName().replace('.', '/');
     private static final String TEMPLATE_BEAN = "batonQueueTemplate";
     private static final String PUT = "putAfterCommit";

@@ -1,6 +1,7 @@
 package dev.baton.spring.queue;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.spring.annotation.QueueListener;
@@ -18,8 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -31,7 +30,7 @@ import org.springframework.util.StringValueResolver;
 
 /** Finds {@link QueueListener} methods and runs a consumer for each. */
 final class QueueListeners implements AttributeCheck, BeanPostProcessor, SmartInitializingSingleton, RecipeSource {
-    private static final Logger LOG = LoggerFactory.getLogger(QueueListeners.class);
+    private static final SafeLogger LOG = SafeLogger.of(QueueListeners.class);
 
     private record Running(WorkQueue<Object> queue, WorkQueueConsumer consumer) {}
 

@@ -1,5 +1,6 @@
 package dev.baton.spring.recipes;
 
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.discovery.ServiceRegistration;
 import dev.baton.recipes.group.GroupMembership;
 import dev.baton.recipes.group.PartitionAssigner;
@@ -13,8 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 
 /**
@@ -22,7 +21,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
  * throughout shutdown.
  */
 final class RecipeBeans implements RecipeSource {
-    private static final Logger LOG = LoggerFactory.getLogger(RecipeBeans.class);
+    private static final SafeLogger LOG = SafeLogger.of(RecipeBeans.class);
 
     private final ListableBeanFactory beans;
     private final List<Object> recipes = new ArrayList<>();

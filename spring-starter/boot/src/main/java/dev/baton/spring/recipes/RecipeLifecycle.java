@@ -1,5 +1,6 @@
 package dev.baton.spring.recipes;
 
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.InternalApi;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,8 +15,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
@@ -50,7 +49,7 @@ import org.springframework.core.annotation.Order;
  * @param <T> the type of the recipe
  */
 public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, ApplicationContextAware {
-    private static final Logger LOG = LoggerFactory.getLogger(RecipeLifecycle.class);
+    private static final SafeLogger LOG = SafeLogger.of(RecipeLifecycle.class);
     private static final String STOP_TIMEOUT = "spring.lifecycle.timeout-per-shutdown-phase";
     private static final Duration STOP_TIMEOUT_DEFAULT = Duration.ofSeconds(30);
 

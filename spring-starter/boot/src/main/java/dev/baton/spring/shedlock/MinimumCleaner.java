@@ -7,6 +7,7 @@ import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NotEmptyException;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.recipe.RecipeContext;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
@@ -15,8 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Deletes expired {@code lockAtLeastFor} znodes ("minimums"), including those of other instances. Thread-safe.
@@ -30,7 +29,7 @@ final class MinimumCleaner {
     /** The name suffix of the znode that stores {@code lockAtLeastFor} in milliseconds. No lock name can contain it. */
     static final String SUFFIX = "#minimum";
 
-    private static final Logger LOG = LoggerFactory.getLogger(MinimumCleaner.class);
+    private static final SafeLogger LOG = SafeLogger.of(MinimumCleaner.class);
 
     /**
      * The maximum delay between passes, which bounds how long other instances' leftovers remain. Also the retry delay.

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
 import dev.baton.cli.config.Terminal;
 import dev.baton.server.admin.contract.Json;
+import dev.baton.wire.path.ShellWord;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -111,11 +112,7 @@ public final class Printer {
      * the commands that this tool prints.
      */
     public static String quoted(String word) {
-        if (word.matches("[\\w/.:@%+,=-]+")) {
-            return word;
-        }
-        // Escape each quote outside the quotes, and also each backslash that fish would interpret inside them.
-        return "'" + word.replaceAll("'|\\\\(?=['\\\\]|$)", "'\\\\$0'") + "'";
+        return ShellWord.quoted(word);
     }
 
     /** Fails if any output could not be written. Commands with long or unbounded output call this method. */

@@ -105,7 +105,9 @@ final class Publication {
         } catch (ConfigRefusedException superseded) {
             baton.output().printNote("Another version became active before all instances had answered.");
         } catch (BatonException e) {
-            baton.output().printNote("Cannot tell whether the instances have accepted the version: " + e.getMessage());
+            baton.output()
+                    .printNote("Cannot tell whether the instances have accepted the version: "
+                            + Printer.oneLine(String.valueOf(e.getMessage())));
         }
         return Optional.empty();
     }

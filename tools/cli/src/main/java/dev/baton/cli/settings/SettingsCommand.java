@@ -3,6 +3,7 @@ package dev.baton.cli.settings;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.NoAuthException;
@@ -210,7 +211,9 @@ public final class SettingsCommand {
             try {
                 versions.add(store.version(number));
             } catch (NoAuthException | ConfigRefusedException e) {
-                baton.output().printNote("Cannot read version " + number + ": " + e.getMessage());
+                baton.output()
+                        .printNote("Cannot read version " + number + ": "
+                                + Printer.oneLine(String.valueOf(e.getMessage())));
                 exitCode = ExitCode.of(e);
             }
         }
@@ -291,7 +294,9 @@ public final class SettingsCommand {
         } catch (ConfigRefusedException notActive) {
             return Optional.empty();
         } catch (NoAuthException e) {
-            baton.output().printNote("Cannot tell whether instances refuse version " + number + ": " + e.getMessage());
+            baton.output()
+                    .printNote("Cannot tell whether instances refuse version " + number + ": "
+                            + Printer.oneLine(String.valueOf(e.getMessage())));
             return Optional.empty();
         }
     }

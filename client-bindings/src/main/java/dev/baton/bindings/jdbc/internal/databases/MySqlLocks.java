@@ -1,5 +1,6 @@
 package dev.baton.bindings.jdbc.internal.databases;
 
+import dev.baton.client.internal.SafeLogger;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -15,8 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The named locks of MySQL and MariaDB. They are exclusive, so a key has one for each transaction that may share it,
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * KILL. But that holder cannot pass while the gate is held.
  */
 final class MySqlLocks extends DatabaseLocks {
-    private static final Logger LOG = LoggerFactory.getLogger(MySqlLocks.class);
+    private static final SafeLogger LOG = SafeLogger.of(MySqlLocks.class);
     private static final Dialect DIALECT = new MySqlDialect();
     private static final int SLOTS = 16;
     private static final String GATE = "gate";

@@ -7,6 +7,7 @@ import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks.Blocker;
 import dev.baton.bindings.jdbc.internal.databases.DatabaseLocks.Step;
 import dev.baton.bindings.jdbc.internal.databases.SqlAction;
 import dev.baton.client.internal.Durations;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.DistributedLease;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -18,12 +19,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The waiting of one {@link FenceCall}. It keeps the deadline, and ends the sessions of former holders. */
 final class FenceWait {
-    private static final Logger LOG = LoggerFactory.getLogger(AdvisoryFence.class);
+    private static final SafeLogger LOG = SafeLogger.of(AdvisoryFence.class);
     private static final long SLEEP_MILLIS_MAX = 250;
 
     private final List<? extends DistributedLease> leases;
