@@ -83,6 +83,7 @@ class CloseUnderLockIT extends RecipeSuite {
         return Mutex.on(client, path + "/" + name);
     }
 
+    @SuppressWarnings("LockNotBeforeTry") // the caller closes the result
     private static AutoCloseable locked(Lock lock) {
         lock.lock();
         return () -> {
@@ -221,10 +222,12 @@ class CloseUnderLockIT extends RecipeSuite {
         CompletableFuture<Boolean> unlocked = onWorker(() -> {
             JavaLock lock = mutex(client, "a").asJavaLock();
             lock.lock();
-            held.complete(true);
-            get(closed);
-            lock.unlock();
-            return true;
+            try {
+                held.complete(true);
+                return get(closed);
+            } finally {
+                lock.unlock();
+            }
         });
         get(held);
 
