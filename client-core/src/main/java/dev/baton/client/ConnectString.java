@@ -120,7 +120,8 @@ record ConnectString(
                     "the connect string contains '@'; pass a user name and a password to ClientOptions.withAuth"
                             + " instead; expected host:port,host:port/chroot");
         }
-        return new IllegalArgumentException("invalid connect string '" + whole + "': " + why
-                + "; expected host:port,host:port/chroot or " + SRV_SCHEME + "name/chroot");
+        String expected = whole.startsWith(SRV_SCHEME) ? SRV_SCHEME + "name" : "host:port,host:port";
+        return new IllegalArgumentException(
+                "invalid connect string '" + whole + "': " + why + "; expected " + expected + "/chroot");
     }
 }
