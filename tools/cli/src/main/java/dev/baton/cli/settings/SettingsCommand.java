@@ -111,7 +111,8 @@ public final class SettingsCommand {
         Map<String, String> changes = new TreeMap<>(fromFile);
         changes.putAll(Objects.requireNonNullElse(values, Map.of()));
         if (changes.isEmpty() && (removed == null || replace)) {
-            throw new CommandException(ExitCode.USAGE, "There are no values to publish. Add KEY=VALUE or --file.");
+            String remedy = file == null ? ". Add KEY=VALUE or --file." : " in " + file + ".";
+            throw new CommandException(ExitCode.USAGE, "There are no values to publish" + remedy);
         }
         ConfigUpdate update = replace
                 ? ConfigUpdate.replaceAll(changes, authorOr(author), reason)

@@ -658,6 +658,7 @@ class RunningServerTest {
             {"yaml", "shop:\n\tpassword: secret\n", "line 2"},
             {"properties", "shop.tax\u00a0=19\n", "shop.tax<U+00A0>"},
             {"properties", "shop.tax=19\nshop.tax: 7\n", "shop.tax more than once"},
+            {"properties", "# nothing\n", "no values"},
             {"properties", "dir=C:\\users\n", "backslash"}
         };
         for (String[] file : files) {
