@@ -534,10 +534,14 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * moment when no request is in flight, and keeps its session.
      *
      * @param connectString the new servers (see {@link ClientOptions#of(String)}); if it includes a chroot, that must
-     *     be this client's chroot
+     *     be this client's chroot. It must list the servers, rather than begin with {@code dns-srv://}
      */
     public void updateServers(String connectString) {
         ConnectString parsed = ConnectString.parse(connectString);
+        if (parsed.provider() != null) {
+            throw new IllegalArgumentException("cannot switch a running client to " + connectString
+                    + "; create the client with this connect string, and it follows the DNS records by itself");
+        }
         if (!parsed.chroot().isEmpty() && !parsed.chroot().equals(options.chroot())) {
             throw new IllegalArgumentException("cannot change the chroot of a client from '" + options.chroot()
                     + "' to '" + parsed.chroot() + "'");
@@ -586,6 +590,10 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * lock or leadership are interrupted. The session stays open until those tasks return or the close timeout elapses.
      * If the timeout elapses first, the client logs a warning, disconnects and leaves the session to expire, so that
      * its locks and ephemeral znodes remain for a session timeout.
+     *
+     * <p>Within the same timeout, the client also waits for the release of each lock or permit that another living thread
+     * has acquired with a blocking call. That thread is not interrupted and can still send requests, but cannot acquire
+     * further locks. If it has not released its lock in time, the session is closed anyway.
      *
      * <p>Requests that have been sent by then still receive their replies; all others fail with
      * {@code ClientClosedException}. If the client is disconnected, it tries to reconnect until the close timeout

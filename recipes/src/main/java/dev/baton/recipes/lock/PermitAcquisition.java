@@ -13,6 +13,7 @@ import dev.baton.recipes.internal.contention.HeldNode;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
+import dev.baton.recipes.node.MalformedValueException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -79,7 +80,7 @@ final class PermitAcquisition {
                     .onTimeout(
                             known,
                             Waits.allowingReplies(semaphore.client(), left()),
-                            () -> timeOut("the limit is not known yet: " + semaphore.limitPath()));
+                            () -> timeOut(semaphore.describeWaitForLimit()));
         }
         known.thenRun(this::joinQueue);
         return outcome;
@@ -111,6 +112,12 @@ final class PermitAcquisition {
 
     /** Joins the back of the queue, initially or after losing a znode. */
     private void joinQueue() {
+        try {
+            semaphore.requireReadableLimit();
+        } catch (MalformedValueException e) {
+            fail(e);
+            return;
+        }
         if (!waits) {
             take(null);
             return;

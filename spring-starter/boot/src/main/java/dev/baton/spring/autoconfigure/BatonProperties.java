@@ -14,12 +14,12 @@ import org.springframework.util.unit.DataSize;
  * Configuration properties for the client. The descriptions become configuration metadata.
  *
  * @param connectString Server addresses and an optional chroot that is prepended to all paths:
- *     host:port,host:port/chroot.
+ *     host:port,host:port/chroot, or dns-srv://name/chroot for the servers in DNS SRV records.
  * @param sessionTimeout Session timeout to request. The server may negotiate a different value.
  * @param connectTimeout Timeout for connecting to a server, including DNS and TLS, and again for the session
  *     request.
  * @param operationTimeout Default timeout for requests.
- * @param closeTimeout Maximum time that closing the client waits for tasks that run under a lock or a leadership, and
+ * @param closeTimeout Maximum time that closing the client waits for threads that work under a lock or a leadership, and
  *     then again for the server to close the session.
  * @param backoff Delay before retrying after all servers have been tried without success.
  * @param maxInFlight Maximum number of outstanding requests.
