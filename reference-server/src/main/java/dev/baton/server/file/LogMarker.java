@@ -1,6 +1,7 @@
 package dev.baton.server.file;
 
 import dev.baton.server.storage.StorageException;
+import dev.baton.wire.path.ShellWord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -106,7 +107,8 @@ final class LogMarker {
         return new StorageException("There is no "
                 + (none ? "transaction log" : "file " + dir.logFile(newest()).getFileName()) + " in " + dir.logs()
                 + ", but the latest transactions were logged " + advice
-                + " restore a backup, or accept the loss with 'baton restore " + dir.root() + " --from-logs "
-                + (none ? dir.root() : dir.logRoot()) + " --to DIR', which keeps fencing tokens increasing.");
+                + " restore a backup, or accept the loss and keep fencing tokens increasing with: baton restore "
+                + ShellWord.quoted(dir.root().toString()) + " --from-logs "
+                + ShellWord.quoted((none ? dir.root() : dir.logRoot()).toString()) + " --to DIR");
     }
 }
