@@ -127,6 +127,26 @@ class ElectionProgressTest {
     }
 
     @Test
+    void theLastVoteOfADeadWinnerDoesNotCountWhenItIsPassedOverNoMore() {
+        until(11, () -> {
+            hear(1, LOOKING, 5, 1);
+            hear(5, LOOKING, 5, 1);
+        });
+        hear(5, LOOKING, 5, 2);
+        until(20, () -> {
+            hear(1, FOLLOWING, 5, 2);
+            hear(2, LOOKING, 2, 1);
+        });
+
+        assertTranscript("""
+                0 votes 5/r1
+                0 FOLLOWING DISCOVERY ELECTED
+                10 LOOKING ELECTION LEADER_SILENT
+                10 votes 3/r2
+                """);
+    }
+
+    @Test
     void aWinnerWithoutFollowersGivesUpOnceAVoterHasMovedOn() {
         hear(1, LOOKING, 3, 1);
         hear(2, LOOKING, 3, 1);
