@@ -187,8 +187,8 @@ class CachesIT {
                     .contains(
                             "DATA_CHANGED /once=1",
                             "DATA_CHANGED /twice=2",
-                            "DELETED /gone",
-                            "DELETED /reborn",
+                            "DELETED /gone=0",
+                            "DELETED /reborn=0",
                             "CREATED /reborn=new",
                             "CREATED /new=n")
                     .contains("GAP /twice", "GAP /gone", "GAP /reborn")
