@@ -61,7 +61,8 @@ enum LocalCopy {
             AtomicReference<String> last = new AtomicReference<>(NOTHING);
             return () -> {
                 if (items.next(Duration.ofMillis(1)).orElse(null) instanceof StreamItem.Change change) {
-                    last.set(change.data() == null ? NOTHING : RecipeSuite.text(change.data()));
+                    boolean gone = change.type() == StreamItem.ChangeType.DELETED || change.data() == null;
+                    last.set(gone ? NOTHING : RecipeSuite.text(change.data()));
                 }
                 return last.get();
             };
