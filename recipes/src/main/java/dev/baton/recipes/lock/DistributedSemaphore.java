@@ -106,7 +106,7 @@ public final class DistributedSemaphore implements AutoCloseable {
     /**
      * Returns a semaphore whose limit is stored in a znode. Sends no request. The client watches that znode from the
      * first use until {@link #close}. {@link #setMaxPermits} writes a four-byte big-endian integer, which is the only format that
-     * Curator's {@code SharedCount} reads. Data that is all printable ASCII, except for a final line break, is text:
+     * Curator's {@code SharedCount} reads. Data that is all printable ASCII, except for final line breaks and tabs, is text:
      * digits are that number, and anything else is unreadable. The semaphore then keeps the last limit that it has read.
      * If there is none, acquisitions fail with {@link dev.baton.recipes.node.MalformedValueException}.
      *

@@ -495,7 +495,9 @@ final class JobMachine {
         }
         JobRun failed = state.history().get(0);
         // A retry that a wrong clock has put far into the future must not stall the job.
-        return !failed.manual() && failed.ended().toEpochMilli() <= nowMillis + FUTURE_MILLIS;
+        return !failed.manual()
+                && failed.attempt() < spec.maxAttempts()
+                && failed.ended().toEpochMilli() <= nowMillis + FUTURE_MILLIS;
     }
 
     /** Returns when the next run takes the place of the pending retry. */

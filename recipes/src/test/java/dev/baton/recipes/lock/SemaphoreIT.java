@@ -549,7 +549,8 @@ class SemaphoreIT extends RecipeSuite {
         running.setMaxPermits(2);
         running.acquire(2, LIMIT).release();
 
-        for (String typed : List.of("five", "-100", "1e3\n", "10.5", "2147483648", "99999999999999999999", "", "\0")) {
+        for (String typed :
+                List.of("five", "-100", "1e3\n", "100\t", "10.5", "2147483648", "99999999999999999999", "", "\0")) {
             client.setData(path, bytes(typed));
             try (DistributedSemaphore started = DistributedSemaphore.on(client, path + "-permits", path, 1)) {
                 assertThatThrownBy(() -> started.tryAcquire(LIMIT).orElseThrow())

@@ -431,6 +431,18 @@ class JobSchedulesTest {
     }
 
     @Test
+    void withRunAllLaterTimesDoNotWaitForARetryThatIsNoLongerAllowed() {
+        outcome = JobOutcome.FAILED;
+        Instance old = new Instance(everyHalfHour(MisfirePolicy.RUN_ALL, 2));
+        runUntil("01T03:10");
+        instances.remove(old);
+        new Instance(everyHalfHour(MisfirePolicy.RUN_ALL, 1));
+        runUntil("01T04:01");
+
+        assertThat(runs).containsExactly("01T03:00", "01T03:30", "01T04:00");
+    }
+
+    @Test
     void withRunAllARequestStartsTheRetryAndACancellationDropsIt() {
         outcome = JobOutcome.FAILED;
         new Instance(everyHalfHour(MisfirePolicy.RUN_ALL, 5));

@@ -6,7 +6,6 @@ import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.ZabConfig.Reconfiguration;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.identity.EnsembleRecord;
-import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
 import java.util.Objects;
@@ -244,13 +243,13 @@ final class MemberLists {
     }
 
     /**
-     * Returns whether this member must stay out of a leader's ensemble, because it has never had data and no member lists
+     * Returns whether this member must stay out of a leader's ensemble, because it has no transactions and no member lists
      * it. It may be a test machine with a copied file. With reconfiguration, a member has to join before it is listed.
      *
      * @param activeText the leader's active list. Apache ZooKeeper sends its list only in its votes
      */
     boolean isUninvited(long leader, String activeText) {
-        if (!areStatic() || context.config.joinsUnlisted() || !context.history().equals(HistoryEnd.NONE)) {
+        if (!areStatic() || context.config.joinsUnlisted() || context.log.last() != Zxid.NONE) {
             return false;
         }
         EnsembleConfig ensemble = activeText.isEmpty() ? context.election.listOf(leader) : parse(activeText);

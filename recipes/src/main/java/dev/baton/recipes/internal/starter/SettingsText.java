@@ -24,13 +24,16 @@ public final class SettingsText {
             Pattern.compile("(?m)^( *+)(?:.* )?[|>][-+\\d]*(?: +#.*| *)$(?:\\R(?:\\1 .*| *$))*+");
 
     /** A no-break space in the indentation, or directly after a key or a dash. */
-    private static final Pattern NO_BREAK_SPACE = Pattern.compile("(?m)^[ \\t]*+(-|[\\w.-]+:)?[\\u00A0\\u2007\\u202F]");
+    private static final Pattern NO_BREAK_SPACE =
+            Pattern.compile("(?m)^[ \\t]*+(- +)*+(-|[\\p{L}\\p{M}\\d_.-]+:)?[\\u00A0\\u2007\\u202F]");
 
     /** What a key can contain on purpose: a space in brackets, or a joiner or space inside text of another script. */
     private static final Pattern MEANT = Pattern.compile("\\p{Zs}(?=[^\\[]*])"
             + "|(?<=[^\\p{ASCII}\\p{Z}\\p{Cf}])[\\u200C\\u200D\\u3000](?=[^\\p{ASCII}\\p{Z}\\p{Cf}])");
 
-    private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}&&[^ ]]");
+    /** This includes the Hangul fillers, and a variation selector after ASCII. */
+    private static final Pattern INVISIBLE =
+            Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}\\u3164\\uFFA0&&[^ ]]|(?<=\\p{ASCII})\\p{InVariationSelectors}");
 
     private final Consumer<String> flaws;
 

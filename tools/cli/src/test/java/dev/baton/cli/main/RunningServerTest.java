@@ -649,6 +649,8 @@ class RunningServerTest {
             {"yaml", "shop:\n\u00a0\u00a0tax: 19\n", "no-break space in line 2"},
             {"yaml", "cities:\n  - Bonn\n   \u00a0- Ulm\n", "no-break space in line 3"},
             {"yaml", "note: |\n  text\nshop:\n  tax:\u202f19\n", "no-break space in line 4"},
+            {"yaml", "shop:\n  - gr\u00f6\u00dfe:\u00a019\n", "no-break space in line 2"},
+            {"yaml", "shop:\n  tax\ufe0f: 19\n", "shop.tax<U+FE0F>"},
             {"yaml", "shop:\n  ta\u200bx: 19\n", "shop.ta<U+200B>x"},
             {"yaml", "shop:\n  tax\u00a0: 19\n", "shop.tax<U+00A0>"},
             {"yaml", "shop:\n\u3000tax: 19\n", "<U+3000>tax"},

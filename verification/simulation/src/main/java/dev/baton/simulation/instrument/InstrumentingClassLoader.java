@@ -90,7 +90,13 @@ public final class InstrumentingClassLoader extends ClassLoader {
             programs = "dev.baton.simulation.recipe.";
             bender = new CallRewriter(CALLS, Map.of(), RENAMED);
             withThreads = new CallRewriter(
-                    and(CALLS, Map.of("dev/baton/client/internal/Futures.await", HOME + "SimThread")),
+                    and(
+                            CALLS,
+                            Map.of(
+                                    "dev/baton/client/internal/Futures.await",
+                                    HOME + "SimThread",
+                                    "dev/baton/client/internal/recipe/RecipeContext.newThread",
+                                    "dev/baton/simulation/recipe/JobThreads")),
                     Map.of(),
                     and(RENAMED, Map.of("java/lang/Thread", HOME + "SimThread")));
         } else {

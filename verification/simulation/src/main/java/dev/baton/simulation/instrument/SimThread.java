@@ -114,11 +114,6 @@ public final class SimThread {
         return new StackTraceElement[0];
     }
 
-    /** Does nothing. */
-    public void setDaemon(boolean daemon) {
-        // Nothing to do, since a simulated thread never keeps a process alive.
-    }
-
     /** Schedules the thread's task to start after a short delay. */
     public void start() {
         SimulatedJdk.background(() -> {

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>The attempts of a run are numbered in order, up to the maximum, and their fencing tokens increase.
  *   <li>A retry follows an attempt that has failed or was abandoned, and was not cancelled. It starts after the backoff
- *       and before the next scheduled time.
+ *       and before the next scheduled time. If every time must run, no other run replaces the retry of a scheduled
+ *       one, and a request starts it early.
  *   <li>Such an attempt is recorded together with its retry, and retries do start when all faults are healed.
  *   <li>Only a task that returned without having been told to stop is recorded as a success.
  * </ul>
@@ -55,6 +56,7 @@ final class JobAttemptChecker {
     }
 
     private final RecipeWorkloads recipeWorkloads;
+    private final boolean runsAll;
     private final int maxAttempts;
     private final long backoffMillis;
     private final long timeoutNanos;
@@ -71,6 +73,7 @@ final class JobAttemptChecker {
 
     private long lastToken;
     private boolean cancelRequested;
+    private boolean runRequested;
     private boolean retriedWhenCalm;
 
     /** The number of committed changes that cancel an attempt or drop a retry. */
@@ -80,8 +83,9 @@ final class JobAttemptChecker {
     private int cancelsOpen;
 
     /** Draws the settings, which are the same for all participants. */
-    JobAttemptChecker(RecipeWorkloads recipeWorkloads, SeededRandom random) {
+    JobAttemptChecker(RecipeWorkloads recipeWorkloads, SeededRandom random, boolean runsAll) {
         this.recipeWorkloads = recipeWorkloads;
+        this.runsAll = runsAll;
         this.maxAttempts = random.of(List.of(1, 2, 3, 5));
         this.backoffMillis = random.of(List.of(0, 300, 1_000));
         this.timeoutNanos = random.of(List.of(NEVER, SimContext.SECOND, 3 * SimContext.SECOND));
@@ -114,7 +118,7 @@ final class JobAttemptChecker {
         boolean starts = now != null && !now.equals(before);
         boolean hasRetry = !json.contains("\"retry\":0,");
         if (now != null && starts) {
-            started(now, schedule);
+            started(now, schedule, clocksAgree);
         } else if (now == null && before != null) {
             Attempt latest = Attempt.find(LATEST, json);
             if (latest != null) {
@@ -132,16 +136,19 @@ final class JobAttemptChecker {
             cancellations++;
         }
         cancelRequested = cancels;
+        runRequested = json.contains("\"runRequested\":true");
         return starts ? now : null;
     }
 
-    private void started(Attempt attempt, JobChecker.@Nullable Schedule schedule) {
+    private void started(Attempt attempt, JobChecker.@Nullable Schedule schedule, boolean clocksAgree) {
         ViolationError.unless(attempt.token() > lastToken, "RECIPE", "%s follows the token %s", attempt, lastToken);
         lastToken = attempt.token();
         abortNanos.put(lastToken, SimulatedJdk.nanoTime() + timeoutNanos);
         Attempt failed = retryable;
         retryable = null;
+        boolean goesFirst = runsAll && failed != null && !failed.manual();
         if (attempt.number() == 1) {
+            ViolationError.unless(!goesFirst || !clocksAgree, "RECIPE", "%s replaces the retry of %s", attempt, failed);
             return;
         }
         recipeWorkloads.reached(CoveragePoint.RECIPE_JOB_RETRIED);
@@ -151,13 +158,15 @@ final class JobAttemptChecker {
                         && attempt.due() == failed.due()
                         && attempt.manual() == failed.manual()
                         && attempt.number() == failed.number() + 1
-                        && attempt.started() >= retryMillis(failed),
+                        && (attempt.started() >= retryMillis(failed) || (goesFirst && runRequested)),
                 "RECIPE",
                 "%s started, but the attempt to retry after a backoff is %s",
                 attempt,
                 failed);
         ViolationError.unless(
-                attempt.manual() || (schedule != null && attempt.started() < schedule.nextAfter(attempt.due())),
+                attempt.manual()
+                        || goesFirst
+                        || (schedule != null && attempt.started() < schedule.nextAfter(attempt.due())),
                 "RECIPE",
                 "%s started although the next run was due",
                 attempt);

@@ -107,7 +107,7 @@ final class JobChecker implements RecipeChecker {
                 cron("3/10 * * * * *", misfire, 3_000),
                 new Schedule(JobSpec.of("job", Duration.ofSeconds(5)).withMisfire(misfire), "every 5s", 5_000, 0));
         this.schedules = random.oneIn(3) ? all.subList(0, 1) : all;
-        this.attempts = new JobAttemptChecker(recipeWorkloads, random);
+        this.attempts = new JobAttemptChecker(recipeWorkloads, random, misfire == MisfirePolicy.RUN_ALL);
         recipeWorkloads.historyChecker.watch(zxid -> recipeWorkloads.guarded(this::committed));
     }
 

@@ -8,6 +8,7 @@ import dev.baton.server.zab.PeerVersion;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.process.SimServer;
 import dev.baton.wire.op.Exists;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -93,6 +94,25 @@ class UnlistedServerTest {
         follower.start();
 
         assertHasTheData(joiner);
+    }
+
+    @Test
+    void itGetsNoDataAlthoughItHasLedAnEmptyEnsembleOfItsOwn() {
+        start(zab -> zab);
+        SimServer stranger = ensemble.join(true);
+        stranger.expectError(REFUSAL);
+        stranger.crash();
+        ensemble.allowFork();
+        ensemble.editConfigFile(stranger, EnsembleConfig.of(List.of(Ensemble.entry(4, true))));
+        stranger.start();
+        ensemble.await("its own ensemble", stranger::isServing);
+
+        stranger.crash();
+        ensemble.resetConfigFile(stranger);
+        stranger.start();
+        ensemble.run(10 * SECOND);
+
+        assertThat(stranger.stored().ordered().lastZxid()).isZero();
     }
 
     @Test
