@@ -153,7 +153,9 @@ class MixedVersionsIT {
         List<Integer> adminPorts = new ArrayList<>();
         try (EnsembleUnderTest ensemble = EnsembleUnderTest.of(List.of(BATON, BATON, BATON), settings -> {
             adminPorts.add(Ports.free());
-            return settings.withConfig("admin.enableServer", "true")
+            // The versions have different defaults for the interval, which the doctor would rightly report.
+            return settings.withConfig("autopurge.purgeInterval", "1")
+                    .withConfig("admin.enableServer", "true")
                     .withConfig("admin.serverPort", adminPorts.getLast().toString());
         })) {
             for (int id = 1; id <= ensemble.size(); id++) {
