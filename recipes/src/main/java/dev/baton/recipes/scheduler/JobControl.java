@@ -62,7 +62,8 @@ public sealed class JobControl permits ScheduledJob {
      * {@link #status()} shows the request, the run and its outcome.
      *
      * <p>A manual run holds the same lock as a scheduled one, so scheduled times that pass in the meantime are subject
-     * to the {@link MisfirePolicy}. It has the same attempts and timeout, and replaces any pending retry.
+     * to the {@link MisfirePolicy}. It has the same attempts and timeout, and replaces any pending retry. With
+     * {@link MisfirePolicy#RUN_ALL}, the request starts the pending retry of a scheduled run instead.
      *
      * @return false if an earlier request is still pending, in which case one run serves both
      */

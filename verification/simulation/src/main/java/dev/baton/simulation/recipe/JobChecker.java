@@ -60,6 +60,7 @@ final class JobChecker implements RecipeChecker {
     private record Task(JobWorkload program, JobContext run, long sessionId) {}
 
     final JobAttemptChecker attempts;
+    private final boolean runsAll;
 
     private final RecipeWorkloads recipeWorkloads;
     private final String job;
@@ -107,7 +108,8 @@ final class JobChecker implements RecipeChecker {
                 cron("3/10 * * * * *", misfire, 3_000),
                 new Schedule(JobSpec.of("job", Duration.ofSeconds(5)).withMisfire(misfire), "every 5s", 5_000, 0));
         this.schedules = random.oneIn(3) ? all.subList(0, 1) : all;
-        this.attempts = new JobAttemptChecker(recipeWorkloads, random, misfire == MisfirePolicy.RUN_ALL);
+        this.runsAll = misfire == MisfirePolicy.RUN_ALL;
+        this.attempts = new JobAttemptChecker(recipeWorkloads, random, runsAll);
         recipeWorkloads.historyChecker.watch(zxid -> recipeWorkloads.guarded(this::committed));
     }
 
@@ -167,12 +169,15 @@ final class JobChecker implements RecipeChecker {
 
     private void started(JobAttemptChecker.Attempt attempt) {
         long due = attempt.due();
-        if (attempt.number() > 1) {
+        // With RUN_ALL, a request starts the pending retry of a scheduled run instead of a manual one.
+        boolean servesRequest =
+                attempt.manual() ? attempt.number() == 1 : runsAll && runRequested && attempt.number() > 1;
+        if (attempt.number() > 1 && !servesRequest) {
             ViolationError.unless(
                     attempt.manual() || !isPaused(), "RECIPE", "%s started while the job was paused", attempt);
             return;
         }
-        if (attempt.manual()) {
+        if (servesRequest) {
             manualStarts++;
             ViolationError.unless(
                     runRequested && manualStarts <= requestsPossible,
